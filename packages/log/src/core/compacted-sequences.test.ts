@@ -39,6 +39,6 @@ test.each<[string, number, Partial<GapFacts> & { producerEpoch?: number }, GapDe
   ['the first part of a split batch', 22, { rejected: tooLarge }, 'accept'],
   ['a batch after one that was too large', 23, { rejected: tooLarge }, 'outOfOrder'],
 ])('%s', (_name, baseSequence, { producerEpoch = 1, ...facts }, decision) => {
-  const defaults = { entry, compactedEnd: 106, rejected: undefined, now: 1 };
+  const defaults = { entry, compactedEnd: 106, logStartOffset: 0, rejected: undefined, now: 1 };
   expect(decideSequenceGap({ producerEpoch, baseSequence }, { ...defaults, ...facts })).toBe(decision);
 });

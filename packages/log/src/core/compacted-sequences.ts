@@ -1,7 +1,8 @@
 /**
  * Decides about a sequence gap that compaction may have caused. Once a replica has expired or evicted a producer, its
  * cleaner can remove the producer's last batches and keep an earlier one. Producer state that is rebuilt from that log
- * has an outdated sequence number, and OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal for the producer.
+ * has an outdated sequence number, and OUT_OF_ORDER_SEQUENCE_NUMBER would be fatal for the producer. Retention has the
+ * same effect if it removes the batches of a transaction and keeps the marker, which has no sequence number.
  *
  * The batch after the gap could instead be overtaking one that is still in flight, even to a former leader. The leader
  * therefore accepts only its retry, because a producer retries its earliest unacknowledged batch first.
@@ -24,6 +25,7 @@ export interface GapFacts {
   readonly entry: ProducerEntry;
   /** The cleaner of any replica has removed batches only below this offset. */
   readonly compactedEnd: number;
+  readonly logStartOffset: number;
   readonly rejected: RejectedStart | undefined;
   readonly now: Millis;
 }
@@ -31,13 +33,16 @@ export interface GapFacts {
 export type GapDecision = 'outOfOrder' | 'awaitRetry' | 'accept';
 
 /** Decides about a batch that has a valid producer epoch, but is neither a duplicate nor next in sequence. */
-export function decideSequenceGap(batch: BatchStart, { entry, compactedEnd, rejected, now }: GapFacts): GapDecision {
+export function decideSequenceGap(batch: BatchStart, facts: GapFacts): GapDecision {
+  const { entry, compactedEnd, logStartOffset, rejected, now } = facts;
   // Nothing after the start of an open transaction is compacted.
   if (entry.currentTxnFirstOffset >= 0) return 'outOfOrder';
   const expected = batch.producerEpoch === entry.producerEpoch ? lastSequenceOf(entry) + 1 : 0;
   const skipped = sequenceDistance(expected, batch.baseSequence);
+  // Retention removes only a prefix, so a replica that has stored one batch has missed no later one because of it.
+  const removedEnd = entry.batches.length > 0 ? compactedEnd : Math.max(compactedEnd, logStartOffset);
   // Each sequence number takes one offset.
-  if (skipped <= 0 || lastOffsetOf(entry) + skipped >= compactedEnd) return 'outOfOrder';
+  if (skipped <= 0 || lastOffsetOf(entry) + skipped >= removedEnd) return 'outOfOrder';
   if (rejected?.producerEpoch !== batch.producerEpoch) return 'awaitRetry';
   if (rejected.baseSequence === batch.baseSequence) return 'accept';
   // The producer may never retry the rejected batch, and must then bump its epoch.

@@ -10,7 +10,13 @@
  */
 import { must, type Millis } from '@tidelog/base';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
-import { decideSequenceGap, overtakes, type GapDecision, type RejectedStart } from './compacted-sequences.ts';
+import {
+  decideSequenceGap,
+  overtakes,
+  type GapDecision,
+  type GapFacts,
+  type RejectedStart,
+} from './compacted-sequences.ts';
 import type { ExpiryClock } from './expiry-clock.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from './outcomes.ts';
 import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verification } from './producer-checks.ts';
@@ -167,12 +173,12 @@ export class Producers {
   }
 
   /** Decides about a batch that `check` has found out of sequence. See `decideSequenceGap`. */
-  decideGap(header: BatchHeader, compactedEnd: number, now: Millis): GapDecision {
+  decideGap(header: BatchHeader, facts: Omit<GapFacts, 'entry' | 'rejected'>): GapDecision {
     const entry = this.#entries.get(header.producerId);
     // A producer that bumps its epoch for each transaction starts it with sequence 0.
     if (entry === undefined || this.#verifications.get(header.producerId)?.supportsEpochBump === true)
       return 'outOfOrder';
-    return decideSequenceGap(header, { entry, compactedEnd, rejected: this.#rejected.get(entry), now });
+    return decideSequenceGap(header, { ...facts, entry, rejected: this.#rejected.get(entry) });
   }
 
   /** Records the rejection of a known producer's batch, so that `decideGap` recognizes its retry. */
