@@ -98,7 +98,7 @@ function warnOfSkippedCheckpoints({ time, skipped }: ResponseOf<typeof RestoreTo
   if (skipped.length === 0) return;
   for (const { key, problem } of skipped)
     console.error(`Warning: skipped an unreadable checkpoint: ${key}: ${problem}`);
-  console.error(`Using the checkpoint of ${timeText(time)}. Later records and group offsets are not restored.`);
+  console.error(`Using the checkpoint of ${timeText(time)}. Check that this is the time that you want to restore.`);
 }
 
 /** Returns the groups' offsets in the checkpoint. With --apply-offsets, it also commits them for the new topic. */
