@@ -1,4 +1,5 @@
 import { Chunks, must } from '@tidelog/base';
+import { addHole } from '@tidelog/log/testing';
 import { batchesOf, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -103,7 +104,7 @@ test.each([
   await until(() => log.highWatermark === 102, 'the high watermark to propagate');
   cluster.disconnect(2, 1);
   log.reconfigure({ ...log.config, remoteStorageEnable: true });
-  log.losses.addHole({ from: 100, to: 101 });
+  addHole(log, { from: 100, to: 101 });
   expect(await read(1, oneBatch, 2)).toEqual(expected);
   expect((await fetch(cluster.broker(2), { topicId, offset: 100 })).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
   expect(await read(101, oneBatch, 2)).toEqual(['101']);

@@ -1,6 +1,7 @@
 /** Tests the deletion of many segments at once. */
 import { expect, test } from 'vitest';
 import type { LogConfig } from '../core/log-config.ts';
+import { addHole } from '../testing/holes.ts';
 import { LogFixture } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 
@@ -74,7 +75,7 @@ test('a crash between two slices leaves no hole in a compacted log', async () =>
 
 test('retention ends the loss of a segment that precedes an expired one', async () => {
   const { world, log } = await expired();
-  log.losses.addHole({ from: 1, to: 2 });
+  addHole(log, { from: 1, to: 2 });
   await world.run(log.runRetention());
   expect(log.losses.list()).toEqual([]);
 });

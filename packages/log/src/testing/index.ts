@@ -1,1 +1,2 @@
 export { TestWorld } from './test-world.ts';
+export { addHole } from './holes.ts';
