@@ -275,7 +275,7 @@ describe('a zstd batch must suit both streaming and single-pass decoders', () =>
     ['too many blocks', frame([...Array.from({ length: 5000 }, () => block(nothing)), ...whole]), 'INVALID_RECORD'],
     ['a block that exceeds the window', frame(whole, { windowLog: 10 }), 'CORRUPT_MESSAGE'],
     ['a window of 1 GiB', frame(whole, { windowLog: 30 }), 'CORRUPT_MESSAGE'],
-    ['a wrong content size', frame(whole, { contentSize: payload.length + 1 }), 'INVALID_RECORD'],
+    ['a wrong content size', frame(whole, { contentSize: payload.length + 1 }), 'CORRUPT_MESSAGE'],
     ['a second frame', Buffer.concat([frame([], { contentSize: 0 }), frame(whole)]), 'INVALID_RECORD'],
     ['a skippable frame', Buffer.concat([Buffer.from('502a4d1800000000', 'hex'), frame(whole)]), 'INVALID_RECORD'],
   ])('%s', async ([, compressed, expected]) => {

@@ -170,7 +170,8 @@ function onDecompressed(
   if (decompressed !== undefined) decompressed.bytes += payload.length;
   if (header.codec !== 'zstd') return undefined;
   const detail = findZstdSizeMismatch(batch.slice(batchHeaderLength), payload.length);
-  return detail === undefined ? undefined : rejected(ErrorCode.INVALID_RECORD, detail);
+  // Newer versions of Node.js reject such a frame during decompression, which gives the same error.
+  return detail === undefined ? undefined : rejected(ErrorCode.CORRUPT_MESSAGE, detail);
 }
 
 function checkRecordSizes(result: RecordErrors, payload: Buffer, options: ValidationOptions): RecordErrors {
