@@ -98,3 +98,35 @@ test('a handler that pauses before it throws uses up no retry, and gets its mess
   await expect.poll(() => events.length).toBeGreaterThan(1);
   expect(events).toEqual(['0', '0']);
 });
+
+test.each(['classic', 'consumer'] as const)(
+  'sendOffsets is rejected in a handler whose partition another member of this process has taken over (%s)',
+  async (groupProtocol) => {
+    const topic = `replaced-${groupProtocol}`;
+    const timeouts = { sessionTimeout: 300, rebalanceTimeout: 300, heartbeatInterval: 50 };
+    const stuck = await consumerOf(topic, 1, { groupProtocol, ...timeouts });
+    const producer = kafka.producer({ transactionalId: topic, idempotent: true });
+    await producer.connect();
+    onTestFinished(() => producer.disconnect());
+    const started = Promise.withResolvers<void>();
+    const takenOver = Promise.withResolvers<void>();
+    const outcome = Promise.withResolvers<unknown>();
+    const eachMessage = async (): Promise<void> => {
+      started.resolve();
+      await takenOver.promise;
+      const transaction = await producer.transaction();
+      const topics = [{ topic, partitions: [{ partition: 0, offset: '1' }] }];
+      const error = await transaction
+        .sendOffsets({ consumerGroupId: topic, topics })
+        .catch((thrown: unknown) => thrown);
+      await transaction.abort();
+      outcome.resolve(error);
+    };
+    await stuck.run({ autoCommit: false, eachMessage });
+    await started.promise;
+    await expect.poll(async () => (await client.admin.describeGroup(topic)).members).toEqual([]);
+    const successor = await consumerOf(topic, 1, { groupProtocol });
+    await successor.run({ autoCommit: false, eachMessage: () => Promise.resolve(takenOver.resolve()) });
+    expect(String(await outcome.promise)).toContain('UNKNOWN_MEMBER_ID');
+  },
+);
