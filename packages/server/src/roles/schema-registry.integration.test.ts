@@ -59,7 +59,7 @@ describe.concurrent('three brokers', () => {
     expect(await register(url, 'known')).toBe(id);
   });
 
-  test('an unclean election skips the IDs that the new leader lacks', async () => {
+  test('an unclean election skips the IDs that the new leader lacks', async ({ expect }) => {
     const settings = { 'offsets.topic.replication.factor': 2, 'transaction.state.log.min.isr': 1 };
     await using cluster = await createCluster({ brokers: 3, schemaRegistry: true, settings });
     await register(cluster.schemaRegistryUrl, 'kept');
