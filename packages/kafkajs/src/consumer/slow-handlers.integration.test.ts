@@ -130,3 +130,33 @@ test.each(['classic', 'consumer'] as const)(
     expect(String(await outcome.promise)).toContain('UNKNOWN_MEMBER_ID');
   },
 );
+
+test.each([
+  ['classic', { api: 'Heartbeat', error: 'ILLEGAL_GENERATION' }],
+  ['consumer', { api: 'ConsumerGroupHeartbeat', error: 'FENCED_MEMBER_EPOCH' }],
+] as const)(
+  'a transaction aborts if its handler has lost the partition and regained it (%s)',
+  async (groupProtocol, fencing) => {
+    const topic = `regained-${groupProtocol}`;
+    const consumer = await consumerOf(topic, 1, { groupProtocol, heartbeatInterval: 50 });
+    const producer = kafka.producer({ transactionalId: topic, idempotent: true });
+    await producer.connect();
+    onTestFinished(() => producer.disconnect());
+    const outcomes: string[] = [];
+    const loseAndRegain = async (): Promise<void> => {
+      using lookups = servers.intercept({ api: 'OffsetFetch', group: topic, delayMs: 0 });
+      servers.intercept({ ...fencing, group: topic, times: 1 });
+      await expect.poll(() => lookups.requests).not.toEqual([]);
+    };
+    const eachMessage = async (): Promise<void> => {
+      if (outcomes.length === 0) await loseAndRegain();
+      const transaction = await producer.transaction();
+      const topics = [{ topic, partitions: [{ partition: 0, offset: '1' }] }];
+      // The transaction must abort even if the application ignores this error.
+      await transaction.sendOffsets({ consumerGroupId: topic, topics }).catch(() => undefined);
+      outcomes.push(await transaction.commit().then(() => 'committed', String));
+    };
+    await consumer.run({ autoCommit: false, eachMessage });
+    await expect.poll(() => outcomes).toEqual([expect.stringContaining(`lost ${topic}-0`), 'committed']);
+  },
+);

@@ -1,7 +1,7 @@
 /** Adapts the client's callback-scoped transactions to kafkajs's explicit `commit` and `abort`. */
 import type { Kafka, Producer, Transaction as ClientTransaction } from '@tidelog/client';
 import { offsetIn, partitionIn } from '../check.ts';
-import { ownerOf } from '../consumer/local-members.ts';
+import { commitAsOwner } from '../consumer/local-members.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { toKafkaJSError, withKafkaJSErrors } from '../translate-error.ts';
 import type { ProducerBatch, ProducerRecord, RecordMetadata } from './record.ts';
@@ -82,16 +82,15 @@ export async function openTransaction(kafka: Kafka, producer: Producer, send: Se
   // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
   // that, because it does not know about a send that is still waiting for topic metadata.
   const sending = new Set<Promise<unknown>>();
-  const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
-    whileActive(() => {
-      const sent = send(transaction, batch);
-      sending.add(sent);
-      return sent.finally(() => sending.delete(sent));
-    });
+  const track = <T>(sent: Promise<T>): Promise<T> => {
+    sending.add(sent);
+    return sent.finally(() => sending.delete(sent));
+  };
+  const sendBatch = (batch: ProducerBatch) => whileActive(() => track(send(transaction, batch)));
   return {
     send: ({ topic, messages, compression }) => sendBatch({ topicMessages: [{ topic, messages }], compression }),
     sendBatch,
-    sendOffsets: async ({ consumerGroupId, topics }) => {
+    sendOffsets: async ({ consumerGroupId: groupId, topics }) => {
       const offsets = topics.flatMap(({ topic, partitions }) => {
         return partitions.map(({ partition, offset, metadata }) => ({
           topic,
@@ -100,8 +99,13 @@ export async function openTransaction(kafka: Kafka, producer: Producer, send: Se
           metadata: metadata ?? undefined,
         }));
       });
-      const member = ownerOf(kafka, consumerGroupId, offsets);
-      await whileActive(() => transaction.commitOffsets(consumerGroupId, offsets, member));
+      await whileActive(() => {
+        const sent = commitAsOwner(kafka, { groupId, partitions: offsets }, (member) =>
+          transaction.commitOffsets(groupId, offsets, member),
+        );
+        sent.catch(transaction.fail);
+        return track(sent);
+      });
     },
     commit: () =>
       whileActive(async () => {
