@@ -32,6 +32,10 @@ test.each<[GroupEvent['kind'], number, string, string]>([
   expect(first).toBe(violation);
 });
 
-test.each(['a', 'ba', 'abb'])('"%s" is not an exact copy of "ab"', (copy) => {
-  expect([...checkCopy(logOf('ab'), logOf(copy))]).toHaveLength(1);
+test.each([
+  ['a', 'not copied yet: b'],
+  ['ba', 'not copied exactly once: b instead of a'],
+  ['abb', 'not copied exactly once: b instead of the end'],
+])('"%s" is not an exact copy of "ab"', (copy, violation) => {
+  expect([...checkCopy(logOf('ab'), logOf(copy))]).toEqual([violation]);
 });

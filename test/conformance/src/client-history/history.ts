@@ -74,7 +74,8 @@ export function* checkGroup(log: readonly LogRecord[], events: readonly GroupEve
 export function* checkCopy(log: readonly LogRecord[], copy: readonly LogRecord[]): Generator<string> {
   for (const [partition, originals] of Map.groupBy(log, (record) => record.partition)) {
     const copied = copy.filter((record) => record.partition === partition);
-    const wrong = originals.find(({ name }, index) => copied[index]?.name !== name) ?? copied[originals.length];
-    if (wrong !== undefined) yield `not copied exactly once: ${wrong.name}`;
+    const at = copied.findIndex(({ name }, index) => originals[index]?.name !== name);
+    if (at >= 0) yield `not copied exactly once: ${copied[at]?.name} instead of ${originals[at]?.name ?? 'the end'}`;
+    else if (copied.length < originals.length) yield `not copied yet: ${originals[copied.length]?.name}`;
   }
 }
