@@ -214,16 +214,23 @@ export class Controller {
   /**
    * Runs `decide`, appends the records that it returns as one atomic batch, and resolves with its response once they
    * are committed. Even a response without records waits for all earlier records to commit, because it may be based on
-   * them.
+   * them. An `unfinished` decision is repeated after its commit, so it proceeds no faster than the voters replicate.
    */
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
     reject: Reject<Response>,
   ): Response | Promise<Response> {
     return this.#afterActivation(() =>
-      this.#writes.run(() =>
-        this.isActive ? runSteps(this.#commit(decide(this.#context()), reject)) : this.#notController(reject),
-      ),
+      this.#writes.run(() => {
+        if (!this.isActive) return this.#notController(reject);
+        const decision = decide(this.#context());
+        const committed = runSteps(this.#commit(decision, reject));
+        if (decision.unfinished !== true) return committed;
+        return Promise.resolve(committed).then((response) => {
+          const wasRejected = response !== decision.response;
+          return wasRejected ? response : this.write(decide, reject);
+        });
+      }),
     );
   }
 
@@ -285,7 +292,7 @@ export class Controller {
   }
 
   *#commit<Response>(
-    { records, response, divisible, reportsProgress }: Decision<Response>,
+    { records, response, divisible, triggers = [] }: Decision<Response>,
     reject: Reject<Response>,
   ): Stepped<Response | Promise<Response>> {
     if (!(yield* this.#append(records, divisible === true))) {
@@ -299,7 +306,7 @@ export class Controller {
     // Make the periodic tasks recheck their deadlines. This must not move into `#append`, because the periodic tasks
     // also call `#append` and would then retrigger themselves without yielding to the event loop.
     if (records.length > 0) this.#periodic.submit({ kind: 'sessionsChanged' });
-    if (reportsProgress === true) this.#periodic.submit({ kind: 'progressReported' });
+    for (const work of triggers) this.#periodic.submit({ kind: 'triggered', work });
     if (!this.#state.hasUncommitted) return response;
     return this.#commits.wait(this.#lastAppended, response, () => this.#notController(reject));
   }

@@ -18,6 +18,7 @@ export const brokerRegistration = handler(
       { deps, context, operation: 'CLUSTER_ACTION' },
       (state) => {
         const { detail, ...decision } = decideRegisterBroker(state, request, context.connectionId);
+        if (decision.unfinished === true) return decision;
         const { errorCode } = decision.response;
         if (detail === undefined) {
           watchConnection(controller, brokerId, context);

@@ -32,6 +32,7 @@ export type ExpiryCause =
   | 'connectionLost'
   | 'connectionRefused'
   | 'noContactAfterFailover'
+  | 'restarted'
   | 'staleMetadata';
 
 interface Session {
@@ -149,12 +150,12 @@ export class BrokerSessions {
     }
   }
 
-  /** Ends the session of a broker that sends heartbeats but has stopped applying the metadata log. */
-  expireForStaleMetadata(brokerId: number, now: Millis): void {
+  /** Ends a broker's session, so that it is fenced next. */
+  expire(brokerId: number, cause: ExpiryCause, now: Millis): void {
     const session = this.#sessions.get(brokerId);
     if (session === undefined) return;
     session.expiresAt = session.timeoutAt = now;
-    session.cause = 'staleMetadata';
+    session.cause = cause;
   }
 
   remove(brokerId: number): void {

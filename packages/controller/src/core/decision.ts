@@ -8,6 +8,7 @@ import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { MetadataBudget } from './metadata-limits.ts';
 import type { PartitionIndex } from './partition-index.ts';
+import type { PeriodicTask } from './periodic-work.ts';
 import type { MaybeRejection } from './rejection.ts';
 import type { TopicCollisions } from './topic-names.ts';
 
@@ -42,14 +43,22 @@ export interface PartitionQuota {
   take(partitions: number): MaybeRejection;
 }
 
+/**
+ * The maximum number of partition changes that one decision about a broker plans. A later decision plans the rest from
+ * the state at that time, so Raft and heartbeats continue in between, and a new controller can complete the work.
+ */
+export const changesPerBatch = 500;
+
 export interface Decision<Response> {
   /** The records to append. They form one atomic batch unless `divisible` is set. */
   readonly records: readonly MetadataRecord[];
   readonly response: Response;
   /** True if every prefix of the records leaves a consistent state, so they may be split into several batches. */
   readonly divisible?: boolean;
-  /** True if the request delivered a broker's progress report, which self-healing must then evaluate. */
-  readonly reportsProgress?: boolean;
+  /** True if the decision stopped at `changesPerBatch`. It is repeated after the commit, instead of responding. */
+  readonly unfinished?: boolean;
+  /** The periodic tasks that must run now because of this decision. */
+  readonly triggers?: readonly PeriodicTask[];
 }
 
 /** A decision that yields after each item of its request. The controller's state does not change between the steps. */

@@ -3,17 +3,13 @@
  * `push(...records)`.
  */
 import { ConfigResourceType } from '@tidelog/config';
-import { must, randomUuid, runSteps } from '@tidelog/base';
+import { must, runSteps } from '@tidelog/base';
 import { beforeAll, expect, test } from 'vitest';
-import { CoreHarness, noFaults } from '../testing/core-harness.ts';
+import { CoreHarness } from '../testing/core-harness.ts';
 import { decideAlterConfigs } from './decisions/alter-configs.ts';
-import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
-import { decideRegisterBroker } from './decisions/register-broker.ts';
-import { managedFeatures } from './supported-features.ts';
 
 const count = 20_000;
 const harness = new CoreHarness({ settings: { 'min.insync.replicas': 2 } });
-const broker = () => must(harness.state.image.cluster.broker(1));
 
 /** Runs `decide` with stack space for only `count / 2` call arguments. A default stack holds about 125,000. */
 function onSmallStack<T>(decide: () => T): T {
@@ -29,7 +25,7 @@ function onSmallStack<T>(decide: () => T): T {
   return under(most - count / 2, decide);
 }
 
-// Broker 1 leads all partitions and broker 2 is in their ELR. The tests share this state and do not change it.
+// Broker 1 leads all partitions and broker 2 is in their ELR.
 beforeAll(() => {
   harness.bringUp([1, 2]);
   harness.createTopic('t', { assignments: [[1, 2]] });
@@ -42,36 +38,6 @@ beforeAll(() => {
     offset: harness.nextOffset + count - 1,
     epoch: 1,
   });
-});
-
-test('registering after a crash with 20,000 ELR entries does not overflow the stack', () => {
-  const request = {
-    brokerId: 2,
-    clusterId: 'cluster',
-    incarnationId: randomUuid(harness.random),
-    listeners: [],
-    features: [...managedFeatures(harness.settings)],
-    rack: null,
-    isMigratingZkBroker: false,
-    logDirs: [randomUuid(harness.random)],
-    previousBrokerEpoch: -1,
-    syncedBrokerEpoch: -1,
-  };
-  expect(onSmallStack(() => decideRegisterBroker(harness.context, request, 2)).records.length).toBe(count + 1);
-});
-
-test('a failed log directory with 20,000 replicas does not overflow the stack', () => {
-  const request = {
-    brokerId: 1,
-    brokerEpoch: broker().epoch,
-    currentMetadataOffset: harness.nextOffset - 1,
-    wantFence: false,
-    wantShutDown: false,
-    offlineLogDirs: [...broker().logDirs],
-    cordonedLogDirs: null,
-    progress: noFaults(),
-  };
-  expect(onSmallStack(() => decideBrokerHeartbeat(harness.context, request, 1)).records.length).toBe(count + 1);
 });
 
 test('lowering min.insync.replicas for 20,000 partitions with an ELR does not overflow the stack', () => {

@@ -14,7 +14,7 @@ import {
   type TopicImage,
 } from '@tidelog/metadata';
 import { isReplicaUncordoned } from './cordoned-directories.ts';
-import type { DecisionContext } from './decision.ts';
+import { changesPerBatch, type DecisionContext } from './decision.ts';
 import { without } from './lists.ts';
 import { LeaderRank, noLeader, planPartitionChange, type Election, type PartitionTarget } from './partition-change.ts';
 import { minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
@@ -24,7 +24,7 @@ interface BrokerOverride {
   /** The broker that is being fenced, shut down, unregistered or registered again. */
   readonly leaving?: number;
   /** The broker that is being unfenced. */
-  readonly joining?: number;
+  readonly joining?: number | undefined;
   /** The broker whose log directory is being cordoned. */
   readonly cordoning?: number;
   /** True if the `leaving` broker restarted after an unclean shutdown. */
@@ -123,14 +123,16 @@ export function planBrokerLeaving(
   return records;
 }
 
-/** Returns the records that elect leaders for offline partitions when a broker is unfenced. */
-export function planBrokerJoining(context: DecisionContext, brokerId: number): MetadataRecord[] {
+/** Returns the next batch of elections for offline partitions. With `joining`, only for that broker's partitions. */
+export function planMissingLeaders(context: DecisionContext, joining?: number): MetadataRecord[] {
+  const isCandidate = (id: number) => (joining === undefined ? context.image.cluster.isActive(id) : id === joining);
   const records: MetadataRecord[] = [];
   for (const topic of topicsOf(context, context.index.leaderless.topics())) {
     for (const [partitionId, partition] of topic.partitions) {
-      if (partition.leader !== noLeader || !partition.replicas.includes(brokerId)) continue;
-      const change = planChange(context, { topic, partitionId, partition, joining: brokerId });
+      if (partition.leader !== noLeader || !partition.replicas.some(isCandidate)) continue;
+      const change = planChange(context, { topic, partitionId, partition, joining });
       if (change !== undefined) records.push(change);
+      if (records.length === changesPerBatch) return records;
     }
   }
   return records;

@@ -24,6 +24,6 @@ test('the periodic check elects the remaining leaders if unfencing was only part
   const leaders = (): number[] => [0, 1, 2].map((partition) => harness.partition('t', partition).leader);
   expect(leaders()).toEqual([1, -1, -1]);
   harness.heartbeat(1);
-  harness.apply(decideMissingLeaders(harness.context));
+  harness.apply(decideMissingLeaders(harness.context).records);
   expect(leaders()).toEqual([1, 1, 1]);
 });

@@ -3,20 +3,16 @@
  * records may be split into several batches.
  */
 import type { MetadataRecord } from '@tidelog/metadata';
-import type { DecisionContext, PeriodicDecision } from './decision.ts';
+import { changesPerBatch, type DecisionContext, type PeriodicDecision } from './decision.ts';
 import { decideRemoveExpiredTokens, expiringTokensWarning } from './decisions/delegation-tokens.ts';
 import { decideHealBrokers } from './decisions/heal-brokers.ts';
 import { decideReplaceLostReplicas } from './decisions/replace-lost-replicas.ts';
-import { noLeader } from './partition-change.ts';
-import { planChange, topicsOf } from './partition-changes.ts';
-import type { PeriodicWork } from './periodic-work.ts';
-
-/** Excludes fencing, which has its own loop because brokers must be fenced one at a time. */
-type PeriodicTask = Exclude<PeriodicWork, 'fenceStaleBrokers'>;
+import { planChange, planMissingLeaders, topicsOf } from './partition-changes.ts';
+import type { PeriodicTask } from './periodic-work.ts';
 
 const decisions: Readonly<Record<PeriodicTask, (context: DecisionContext) => PeriodicDecision>> = {
   balancePreferredLeaders: decideBalancePreferredLeaders,
-  electMissingLeaders: (context) => ({ records: decideMissingLeaders(context) }),
+  electMissingLeaders: decideMissingLeaders,
   healBrokers: decideHealBrokers,
   replaceLostReplicas: decideReplaceLostReplicas,
   removeExpiredTokens: (context) => ({
@@ -56,17 +52,10 @@ export function decideBalancePreferredLeaders(context: DecisionContext): Balance
 
 /**
  * Retries elections for partitions without a leader. A retry can succeed in three cases: unclean election was enabled
- * after the leader was lost, a heartbeat canceled the fencing of the leader, or a previous controller unfenced a broker
- * and failed before writing all the resulting elections.
+ * after the leader was lost, a heartbeat canceled the fencing of the leader, or the unfencing of a broker left
+ * elections for later batches.
  */
-export function decideMissingLeaders(context: DecisionContext): readonly MetadataRecord[] {
-  const records: MetadataRecord[] = [];
-  for (const topic of topicsOf(context, context.index.leaderless.topics())) {
-    for (const [partitionId, partition] of topic.partitions) {
-      if (partition.leader !== noLeader) continue;
-      const change = planChange(context, { topic, partitionId, partition });
-      if (change !== undefined) records.push(change);
-    }
-  }
-  return records;
+export function decideMissingLeaders(context: DecisionContext): PeriodicDecision {
+  const records = planMissingLeaders(context);
+  return { records, unfinished: records.length === changesPerBatch };
 }

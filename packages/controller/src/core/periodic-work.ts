@@ -14,19 +14,25 @@ export type PeriodicInput =
   | { readonly kind: 'deactivated' }
   /** A broker session was created or shortened, so the next deadline may have changed. */
   | { readonly kind: 'sessionsChanged' }
-  /** A heartbeat delivered a broker's progress report. */
-  | { readonly kind: 'progressReported' }
+  /** A decision has produced work for this task. */
+  | { readonly kind: 'triggered'; readonly work: PeriodicTask }
   /** The last round of `work` stopped at its limit and must be continued. */
-  | { readonly kind: 'unfinished'; readonly work: PeriodicWork }
+  | { readonly kind: 'unfinished'; readonly work: PeriodicTask }
   | { readonly kind: 'ticked' };
 
-export type PeriodicWork =
-  | 'fenceStaleBrokers'
-  | 'balancePreferredLeaders'
-  | 'electMissingLeaders'
-  | 'healBrokers'
-  | 'replaceLostReplicas'
-  | 'removeExpiredTokens';
+/** Tasks that are due together run in this order. */
+const tasks = [
+  'balancePreferredLeaders',
+  'electMissingLeaders',
+  'healBrokers',
+  'replaceLostReplicas',
+  'removeExpiredTokens',
+] as const;
+
+export type PeriodicTask = (typeof tasks)[number];
+
+/** Fencing runs first, and is due when a session expires. */
+export type PeriodicWork = 'fenceStaleBrokers' | PeriodicTask;
 
 /** The pause between two batches of a task that is too long for one event loop iteration. */
 export const partPauseMs: Millis = 2;
@@ -40,11 +46,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
   #active = false;
   /** A session stays expired while fencing waits for a stepped write. That must not look like a late timer. */
   #fenceNotBefore: Millis = -Infinity;
-  #balanceAt: Millis = Infinity;
-  #missingLeadersAt: Millis = Infinity;
-  #healAt: Millis = Infinity;
-  #offlineCheckAt: Millis = Infinity;
-  #tokensAt: Millis = Infinity;
+  readonly #dueAt = new Map<PeriodicTask, Millis>();
 
   constructor(settings: Settings, sessions: BrokerSessions) {
     this.#settings = settings;
@@ -55,21 +57,18 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
     switch (input.kind) {
       case 'activated':
         this.#active = true;
-        this.#balanceAt = this.#nextBalance(now);
+        for (const task of tasks) this.#dueAt.set(task, now + this.#intervalOf(task));
         // Check immediately, because the previous controller may have failed in the middle of a series of elections.
-        this.#missingLeadersAt = now;
-        this.#offlineCheckAt = this.#nextOfflineCheck(now);
-        this.#tokensAt = now + this.#settings.current['delegation.token.expiry.check.interval.ms'];
+        this.#dueAt.set('electMissingLeaders', now);
         return;
       case 'deactivated':
         this.#active = false;
         return;
-      case 'progressReported':
-        this.#healAt = now;
+      case 'triggered':
+        this.#dueAt.set(input.work, now);
         return;
       case 'unfinished':
-        if (input.work === 'healBrokers') this.#healAt = now + partPauseMs;
-        else this.#balanceAt = now + partPauseMs;
+        this.#dueAt.set(input.work, now + partPauseMs);
         return;
       case 'sessionsChanged':
         return;
@@ -80,14 +79,7 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
 
   nextDeadline(): Millis {
     if (!this.#active) return Infinity;
-    return Math.min(
-      Math.max(this.#sessions.nextExpiry(), this.#fenceNotBefore),
-      this.#balanceAt,
-      this.#missingLeadersAt,
-      this.#healAt,
-      this.#offlineCheckAt,
-      this.#tokensAt,
-    );
+    return Math.min(Math.max(this.#sessions.nextExpiry(), this.#fenceNotBefore), ...this.#dueAt.values());
   }
 
   #tick(now: Millis, out: PeriodicWork[]): void {
@@ -96,35 +88,23 @@ export class PeriodicCore implements Core<PeriodicInput, PeriodicWork> {
       this.#fenceNotBefore = now + partPauseMs;
       out.push('fenceStaleBrokers');
     }
-    if (this.#balanceAt <= now) {
-      this.#balanceAt = this.#nextBalance(now);
-      out.push('balancePreferredLeaders');
-    }
-    if (this.#missingLeadersAt <= now) {
-      this.#missingLeadersAt = now + this.#settings.current['unclean.leader.election.interval.ms'];
-      out.push('electMissingLeaders');
-    }
-    if (this.#healAt <= now) {
-      this.#healAt = Infinity;
-      out.push('healBrokers');
-    }
-    if (this.#offlineCheckAt <= now) {
-      this.#offlineCheckAt = this.#nextOfflineCheck(now);
-      out.push('replaceLostReplicas');
-    }
-    if (this.#tokensAt <= now) {
-      this.#tokensAt = now + this.#settings.current['delegation.token.expiry.check.interval.ms'];
-      out.push('removeExpiredTokens');
+    for (const [task, dueAt] of this.#dueAt) {
+      if (dueAt > now) continue;
+      this.#dueAt.set(task, now + this.#intervalOf(task));
+      out.push(task);
     }
   }
 
-  #nextBalance(now: Millis): Millis {
+  /** Returns Infinity for a task that is disabled, or runs only when it is triggered. */
+  #intervalOf(task: PeriodicTask): Millis {
     const { current } = this.#settings;
-    if (!current['auto.leader.rebalance.enable']) return Infinity;
-    return now + current['leader.imbalance.check.interval.seconds'] * 1000;
-  }
-
-  #nextOfflineCheck(now: Millis): Millis {
-    return this.#settings.current['replace.lost.replicas.after.ms'] < 0 ? Infinity : now + offlineCheckIntervalMs;
+    const balanceMs = current['leader.imbalance.check.interval.seconds'] * 1000;
+    return {
+      balancePreferredLeaders: current['auto.leader.rebalance.enable'] ? balanceMs : Infinity,
+      electMissingLeaders: current['unclean.leader.election.interval.ms'],
+      healBrokers: Infinity,
+      replaceLostReplicas: current['replace.lost.replicas.after.ms'] < 0 ? Infinity : offlineCheckIntervalMs,
+      removeExpiredTokens: current['delegation.token.expiry.check.interval.ms'],
+    }[task];
   }
 }

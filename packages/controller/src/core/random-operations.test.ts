@@ -74,7 +74,7 @@ class Chaos {
     () => this.#elect(1),
     () => this.#configure(),
     () => this.harness.apply(decideBalancePreferredLeaders(this.harness.context).records),
-    () => this.harness.apply(decideMissingLeaders(this.harness.context)),
+    () => this.harness.apply(decideMissingLeaders(this.harness.context).records),
     () => this.#unregister(),
     () => this.harness.commit(),
     () => this.harness.apply(decideReplaceLostReplicas(this.harness.context).records),

@@ -44,6 +44,10 @@ export class MemoryQuorum {
     return this.#batches.length - this.#committed;
   }
 
+  get batches(): readonly CommittedBatch[] {
+    return this.#batches;
+  }
+
   get endOffset(): number {
     return (this.#batches.at(-1)?.lastOffset ?? -1) + 1;
   }

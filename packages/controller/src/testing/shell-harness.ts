@@ -92,12 +92,13 @@ export class ShellHarness {
 
   register(brokerId: number, incarnationId?: Uuid): Promise<ResponseInputOf<typeof BrokerRegistration>> {
     const random = new SeededRandom(brokerId);
+    const firstIncarnationId = randomUuid(random);
     return this.send(
       BrokerRegistration,
       {
         brokerId,
         clusterId: 'cluster',
-        incarnationId: incarnationId ?? randomUuid(random),
+        incarnationId: incarnationId ?? firstIncarnationId,
         listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
         features: [...baseFeatures],
         rack: null,
@@ -114,6 +115,7 @@ export class ShellHarness {
     brokerId: number,
     brokerEpoch: number,
     slowBrokers: number[] = [],
+    offlineLogDirs: Uuid[] = [],
   ): Promise<ResponseInputOf<typeof BrokerHeartbeat>> {
     const request = {
       brokerId,
@@ -121,7 +123,7 @@ export class ShellHarness {
       currentMetadataOffset: this.quorum.endOffset - 1,
       wantFence: false,
       wantShutDown: false,
-      offlineLogDirs: [],
+      offlineLogDirs,
       cordonedLogDirs: null,
       progress: { ...noFaults(), slowBrokers },
     };

@@ -20,15 +20,16 @@ import type { Uuid } from '@tidelog/base';
 import { DirectoryId, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
 import { ErrorCode, type BrokerHeartbeat, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
-import type { Decision, DecisionContext } from '../decision.ts';
+import { changesPerBatch, type Decision, type DecisionContext } from '../decision.ts';
 import { sameMembers, without } from '../lists.ts';
 import {
-  planBrokerJoining,
   planBrokerLeaving,
   planChange,
+  planMissingLeaders,
   planUncordonedLeaders,
   topicsOf,
 } from '../partition-changes.ts';
+import type { PeriodicTask } from '../periodic-work.ts';
 import { fenceBroker } from './fence-stale-brokers.ts';
 
 export type BrokerHeartbeatRequest = RequestOf<typeof BrokerHeartbeat>;
@@ -36,9 +37,6 @@ export type BrokerHeartbeatRequest = RequestOf<typeof BrokerHeartbeat>;
 export type BrokerHeartbeatResponse = ResponseInputOf<typeof BrokerHeartbeat>;
 
 type BrokerState = 'FENCED' | 'UNFENCED' | 'CONTROLLED_SHUTDOWN' | 'SHUTDOWN_NOW';
-
-/** The maximum number of partition changes per heartbeat. */
-const changesAtOnce = 500;
 
 export function decideBrokerHeartbeat(
   context: DecisionContext,
@@ -56,8 +54,8 @@ export function decideBrokerHeartbeat(
     };
   }
   const current = stateOf(broker);
-  const leaving = request.wantShutDown ? planBrokerLeaving(context, { brokerId, maxChanges: changesAtOnce }) : [];
-  const next = nextState(context, request, { broker, hasMoreToLeave: leaving.length === changesAtOnce });
+  const leaving = request.wantShutDown ? planBrokerLeaving(context, { brokerId, maxChanges: changesPerBatch }) : [];
+  const next = nextState(context, request, { broker, hasMoreToLeave: leaving.length === changesPerBatch });
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: currentMetadataOffset, connectionId }, context.now);
   const offsets = { metadataOffset: currentMetadataOffset, metadataEndOffset: context.image.offset };
   context.sessions.health.onHeartbeat(broker, { progress: request.progress, ...offsets }, context.now);
@@ -71,14 +69,18 @@ export function decideBrokerHeartbeat(
   else if (next === 'UNFENCED') records.push(...uncordonedLeaders(context, broker, request));
   // Handle failed directories only if this heartbeat produced no other records. Deferring them is safe, because the
   // broker reports them again in each heartbeat.
-  const decided = records.length > 0 ? records : planDirectoriesOffline(context, broker, request.offlineLogDirs);
+  const offline = records.length > 0 ? [] : planDirectoriesOffline(context, broker, request.offlineLogDirs);
   const response = responseOf(ErrorCode.NONE, {
     isCaughtUp: isCaughtUp(context, request, broker),
     isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
     shouldShutDown: next === 'SHUTDOWN_NOW',
     ...(context.sessions.health.isSuperseded(broker, context.now) && { isSuperseded: true }),
   });
-  return { records: decided, response, divisible: true, reportsProgress: true };
+  // Self-healing evaluates each progress report. An unfencing includes only the first batch of its elections.
+  const triggers: PeriodicTask[] = ['healBrokers'];
+  if (current === 'FENCED' && records.length > changesPerBatch) triggers.push('electMissingLeaders');
+  const unfinished = offline.at(-1)?.type === 'partitionChange';
+  return { records: [...records, ...offline], response, unfinished, triggers, divisible: true };
 }
 
 function responseOf(
@@ -145,7 +147,7 @@ function transition(context: DecisionContext, broker: BrokerImage, next: BrokerS
       return [
         // Also clear the shutdown flag, in case the broker was fenced during a shutdown that it has since canceled.
         { type: 'brokerRegistrationChange', brokerId, brokerEpoch, fenced: false, inControlledShutdown: false },
-        ...planBrokerJoining(context, brokerId),
+        ...planMissingLeaders(context, brokerId),
       ];
     case 'CONTROLLED_SHUTDOWN':
       return [{ type: 'brokerRegistrationChange', brokerId, brokerEpoch, inControlledShutdown: true }];
@@ -168,7 +170,11 @@ function uncordonedLeaders(
   broker: BrokerImage,
   { cordonedLogDirs }: BrokerHeartbeatRequest,
 ): MetadataRecord[] {
-  return planUncordonedLeaders(context, { broker, cordonedLogDirs: cordonedLogDirs ?? [], maxChanges: changesAtOnce });
+  return planUncordonedLeaders(context, {
+    broker,
+    cordonedLogDirs: cordonedLogDirs ?? [],
+    maxChanges: changesPerBatch,
+  });
 }
 
 /** Returns the record that updates the broker's cordoned log directories (KIP-1066), if they changed. */
@@ -181,8 +187,8 @@ function cordon(broker: BrokerImage, request: BrokerHeartbeatRequest): MetadataR
 }
 
 /**
- * Returns the records for failed log directories (KIP-858). The directories are removed from the broker's registration,
- * and their replicas leave the ISR and lose leadership. The broker keeps serving from its other directories.
+ * Returns the next batch of records for failed log directories (KIP-858). Their replicas leave the ISR and lose
+ * leadership, and the directories leave the broker's registration. The broker keeps serving from its other directories.
  */
 export function planDirectoriesOffline(
   context: DecisionContext,
@@ -205,6 +211,7 @@ export function planDirectoriesOffline(
       const target = { isr: without(partition.isr, [brokerId]) };
       const change = planChange(context, { topic, partitionId, partition, target, leaving: brokerId, unclean });
       if (change !== undefined) records.push(change);
+      if (records.length === changesPerBatch) return records;
     }
   }
   // Remove the directory from the registration last. If only some records commit, the next controller still sees the

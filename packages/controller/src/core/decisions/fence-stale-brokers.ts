@@ -1,7 +1,7 @@
 /** Fences brokers whose session has expired. They leave every ISR and lead no partitions until they are unfenced. */
 import type { BrokerImage, MetadataRecord } from '@tidelog/metadata';
 import type { ExpiryCause } from '../broker-sessions.ts';
-import type { DecisionContext } from '../decision.ts';
+import { changesPerBatch, type DecisionContext } from '../decision.ts';
 import { planBrokerLeaving } from '../partition-changes.ts';
 
 /** Returns the records that fence a broker, or none if it is already fenced. */
@@ -23,11 +23,9 @@ const reasons: Readonly<Record<ExpiryCause, string>> = {
   connectionLost: 'its heartbeat connection closed, it did not reconnect, and its listeners are unreachable',
   connectionRefused: 'it has no heartbeat connection and its listeners refuse connections',
   noContactAfterFailover: 'it did not connect to the new active controller',
+  restarted: 'it has restarted and is registering again',
   staleMetadata: 'it is not applying the metadata log (self.healing.timeout.ms)',
 };
-
-/** The maximum number of partition changes per batch, so that fencing does not block the event loop. */
-const recordsAtOnce = 500;
 
 /**
  * Returns the next batch of records that fence the first unfenced broker with an expired session. Each batch is
@@ -42,8 +40,8 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
       context.sessions.remove(brokerId);
       continue;
     }
-    const leaving = planBrokerLeaving(context, { brokerId, maxChanges: recordsAtOnce });
-    const unfinished = leaving.length === recordsAtOnce;
+    const leaving = planBrokerLeaving(context, { brokerId, maxChanges: changesPerBatch });
+    const unfinished = leaving.length === changesPerBatch;
     const records = unfinished ? leaving : [...leaving, fencing(broker)];
     context.sessions.leadershipsTaken(brokerId, context.nextOffset + records.length - 1);
     const reason = reasons[context.sessions.expiryCause(brokerId)];

@@ -51,7 +51,7 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
     if (records.length > 0) return { records, unfinished: true };
     // Such a broker cannot learn of its demotion, and gives clients outdated leaders. Fencing hides it from them.
     if (sessions.health.hasStaleMetadata(broker, except(active, broker), now) && !isIndispensable(context, broker.id)) {
-      sessions.expireForStaleMetadata(broker.id, now);
+      sessions.expire(broker.id, 'staleMetadata', now);
     }
   }
   return { records: [] };
