@@ -33,6 +33,7 @@ export {
   type EffectiveConfig,
   type EffectiveConfigs,
 } from './effective-config.ts';
+export { hiddenSettings } from './hidden-settings.ts';
 export { ignoredKey } from './ignored-keys.ts';
 export { staticWarnings, whyIneffective, type NodeLayout } from './ineffective-settings.ts';
 export { limitsByAddress } from './limits-by-address.ts';

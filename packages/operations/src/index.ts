@@ -4,7 +4,7 @@ export { readConsumerLag, readListedLag, readShareLag, type PartitionLag } from 
 export { groupRequests, kindOf, readGroupKind, type GroupKind } from './cluster/group-kinds.ts';
 export type { ResetTarget } from './cluster/core/reset-offset.ts';
 export { hangingAmong, type KnownTransactions, type PartitionProducer } from './cluster/core/hanging-transactions.ts';
-export { checkRemoval, checkStop, type SafetyCheck } from './cluster/core/stop-safety.ts';
+export { checkRackStop, checkRemoval, checkStop, nodesInRack, type SafetyCheck } from './cluster/core/stop-safety.ts';
 export { checkAllTopicsVisible, findConnectedBroker } from './cluster/current-metadata.ts';
 export { readRedundancy } from './cluster/redundancy.ts';
 export { readGroup, readGroups } from './cluster/groups.ts';

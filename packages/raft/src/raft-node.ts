@@ -204,6 +204,11 @@ export class RaftNode {
     await Promise.all(writers.map((writer) => writer.settled()));
   }
 
+  /** Returns the voters that are not replicating the log. Only the leader knows them. */
+  laggingVoters(): RaftCore['laggingVoters'] {
+    return this.#requireRunning().core.laggingVoters;
+  }
+
   state(): RaftNodeState {
     const { core } = this.#requireRunning();
     const { role, log, isVoter } = core;

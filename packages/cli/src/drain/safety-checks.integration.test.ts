@@ -16,10 +16,16 @@ async function brokers(cluster: BreakableCluster, ...args: readonly string[]): P
 }
 
 test('a node cannot stop until another node has returned to the quorum and the ISR', async () => {
-  await using cluster = await BreakableCluster.start({ nodes: 3 });
+  await using cluster = await BreakableCluster.start({
+    nodes: 3,
+    settings: ({ nodeId }) => ({ 'broker.rack': nodeId < 3 ? 'a' : 'b' }),
+  });
   await cluster.kafka.admin.createTopics({ orders: { assignment: [[1, 2, 3]], config: { 'min.insync.replicas': 2 } } });
   await poll(() => brokers(cluster, 'can-remove', '3')).toMatch(/^1 .*node 3 is a voter.*broker 3 holds 1 replica/s);
   expect(await brokers(cluster, 'can-remove', '4', '5')).toBe('0 You can remove nodes 4, 5.');
+  await poll(() => brokers(cluster, 'can-stop', '--rack', 'b')).toBe('0 You can stop rack b.');
+  await poll(() => brokers(cluster, 'can-stop', '--rack', 'a')).toMatch(/^1 Do not stop rack a:.*only 1 would remain/s);
+  await poll(() => brokers(cluster, 'can-stop', '2', '3')).toMatch(/^1 Do not stop nodes 2, 3:/);
 
   await cluster.node(3).process.stop();
   await poll(() => brokers(cluster, 'can-stop', '2')).toBe(`1 Do not stop node 2:

@@ -1,7 +1,15 @@
 /** `tidelog brokers can-stop` and `can-remove`: checks for scripts that restart or remove nodes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaError, type Kafka } from '@tidelog/client';
-import { checkRemoval, checkStop, findConnectedBroker, readRedundancy, type SafetyCheck } from '@tidelog/operations';
+import {
+  checkRackStop,
+  checkRemoval,
+  checkStop,
+  findConnectedBroker,
+  nodesInRack,
+  readRedundancy,
+  type SafetyCheck,
+} from '@tidelog/operations';
 import type { Command } from 'commander';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
@@ -9,6 +17,7 @@ import { StatusLine } from '../support/status-line.ts';
 import { milliseconds } from '../support/units.ts';
 
 interface StopFlags extends CommonFlags {
+  readonly rack?: string;
   readonly wait: string;
 }
 
@@ -21,29 +30,39 @@ Exits with status 1 if the operation is unsafe. Needs permission to describe all
 Example:
   ${example}`;
 
+const addNodeId = (id: string, ids: readonly number[] = []): number[] => [...ids, Number(wholeNumber(id))];
+const nodesText = (ids: readonly number[]): string => `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`;
+
 export function addSafetyChecks(brokers: Command): void {
   withCommonOptions(brokers.command('can-stop'))
-    .description('check that the partitions and the quorum stay available while a node is stopped')
-    .argument('<id>', 'node ID', wholeNumber)
+    .description('check that the partitions and the quorum stay available while nodes are stopped')
+    .argument('[id...]', 'IDs of the nodes that stop together', addNodeId)
+    .option('--rack <name>', 'also stop all nodes with this broker.rack')
     .option('--wait <duration>', 'repeat the check until it passes, for at most this long', milliseconds, '0')
     .addHelpText('after', helpWith('tidelog brokers can-stop 3 --wait 10m && systemctl restart tidelog'))
-    .action((id: string, flags: StopFlags) => withClient(flags, (kafka) => canStop(kafka, Number(id), flags)));
+    .action((ids: number[], flags: StopFlags, command: Command) => {
+      if (ids.length === 0 && flags.rack === undefined) command.error('error: specify node IDs or --rack');
+      return withClient(flags, (kafka) => canStop(kafka, ids, flags));
+    });
   withCommonOptions(brokers.command('can-remove'))
     .description('check that nodes hold no replicas and are not voters')
-    .argument('<id...>', 'node IDs', (id: string, ids?: number[]) => [...(ids ?? []), Number(wholeNumber(id))])
+    .argument('<id...>', 'node IDs', addNodeId)
     .addHelpText('after', helpWith('tidelog brokers can-remove 3 4'))
     .action(async (ids: number[], flags: CommonFlags) => {
       const check = checkRemoval(await withClient(flags, readRedundancy), ids);
-      print(`remove ${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`, check, flags);
+      print(`remove ${nodesText(ids)}`, check, flags);
     });
 }
 
-async function canStop(kafka: Kafka, nodeId: number, flags: StopFlags): Promise<void> {
+async function canStop(kafka: Kafka, ids: readonly number[], flags: StopFlags): Promise<void> {
+  const { rack } = flags;
   const deadline = performance.now() + Number(flags.wait);
   const status = new StatusLine();
   const attempt = async (): Promise<SafetyCheck> => {
     try {
-      return checkStop(await readRedundancy(kafka), nodeId);
+      const redundancy = await readRedundancy(kafka);
+      if (rack === undefined) return checkStop(redundancy, ids);
+      return checkRackStop(redundancy, [...ids, ...nodesInRack(redundancy, rack)]);
     } catch (error) {
       if (!(error instanceof KafkaError) || performance.now() >= deadline) throw error;
       // Requests to a degraded cluster can fail. Keep waiting for as long as there is a quorum to protect.
@@ -58,7 +77,8 @@ async function canStop(kafka: Kafka, nodeId: number, flags: StopFlags): Promise<
     check = await attempt();
   }
   status.clear();
-  print(`stop node ${nodeId}`, check, flags);
+  const subjects = [rack === undefined ? [] : `rack ${rack}`, ids.length === 0 ? [] : nodesText(ids)].flat();
+  print(`stop ${subjects.join(' and ')}`, check, flags);
 }
 
 function print(operation: string, { obstacles, warnings }: SafetyCheck, flags: CommonFlags): void {

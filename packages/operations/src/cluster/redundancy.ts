@@ -10,6 +10,8 @@ import {
 } from '@tidelog/client';
 import { must, type Millis } from '@tidelog/base';
 import { DescribeCluster, DescribeConfigs } from '@tidelog/protocol';
+import type { NodeReport } from '../health/core/node-report.ts';
+import { dedicatedControllers } from '../health/core/redundancy.ts';
 import { readReport } from '../health/examine.ts';
 import type { Redundancy, ReplicaSet } from './core/stop-safety.ts';
 import { checkAllTopicsVisible, readCurrentMetadata } from './current-metadata.ts';
@@ -22,7 +24,7 @@ const topicResourceType = 2;
 export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
   const { cluster } = kafka;
   await checkAllTopicsVisible(kafka);
-  const quorum = await readQuorum(kafka);
+  const { quorum, report } = await readQuorum(kafka);
   const { source, topics } = await readCurrentMetadata(cluster);
   const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
   const { brokers, errorCode, errorMessage } = await cluster.request(source, DescribeCluster, request);
@@ -34,7 +36,12 @@ export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
       return { name: partitionName({ topic, partition }), members, inSync, required };
     });
   });
-  return { quorum, partitions, brokers: brokers.map(({ brokerId }) => brokerId) };
+  const nodes = [
+    ...brokers.map(({ brokerId: id, rack }) => ({ id, rack })),
+    ...(report ? dedicatedControllers(report) : []),
+  ];
+  const racks = new Map(nodes.flatMap(({ id, rack }) => (rack ? [[id, rack] as const] : [])));
+  return { quorum, partitions, racks, brokers: brokers.map(({ brokerId }) => brokerId) };
 }
 
 async function readMinIsrs(
@@ -54,7 +61,7 @@ async function readMinIsrs(
   );
 }
 
-async function readQuorum({ admin, cluster }: Kafka): Promise<ReplicaSet> {
+async function readQuorum({ admin, cluster }: Kafka): Promise<{ quorum: ReplicaSet; report: NodeReport | undefined }> {
   const { voters, leaderId } = await admin.describeMetadataQuorum();
   // Prefer the leader's report, because a node that accepts no connections does not report that about itself.
   await cluster.metadata.refresh([]);
@@ -68,5 +75,6 @@ async function readQuorum({ admin, cluster }: Kafka): Promise<ReplicaSet> {
     const probe = report?.voters.find((voter) => voter.id === id)?.probe;
     return caughtUpAt(leaderId) - caughtUpAt(id) <= maxVoterLagMs && (probe === undefined || probe.kind === 'ok');
   });
-  return { name: 'the metadata quorum', members, inSync, required: Math.floor(members.length / 2) + 1 };
+  const required = Math.floor(members.length / 2) + 1;
+  return { quorum: { name: 'the metadata quorum', members, inSync, required }, report };
 }

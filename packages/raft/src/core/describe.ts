@@ -1,6 +1,7 @@
 /** Handles DescribeQuorum, which reports the leader's view of the replication progress of voters and observers. */
-import { zeroUuid } from '@tidelog/base';
+import { zeroUuid, type Uuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
+import { isCaughtUp } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import type { DescribedReplica, DescribeQuorumResponse } from './messages.ts';
 import { replicaName, type ReplicaKey } from './replica-key.ts';
@@ -50,4 +51,25 @@ function describeReplica(member: Member, role: Leader, { id, directoryId }: Repl
 /** Returns a voter's directory ID. At kraft.version 0 it is known only from the voter's UpdateRaftVoter request. */
 function directoryOf(role: Leader, { id, directoryId }: ReplicaKey): string {
   return directoryId === zeroUuid ? (role.voterUpdates.get(id)?.directoryId ?? zeroUuid) : directoryId;
+}
+
+/** A voter that has not caught up with the leader within the fetch timeout. */
+export interface LaggingVoter extends ReplicaKey {
+  /** Set if an observer with the voter's node ID is fetching, which means that the node has a new disk. */
+  readonly newDirectoryId: Uuid | undefined;
+}
+
+/** Returns an empty list unless this node is the leader. */
+export function laggingVoters(member: Member): LaggingVoter[] {
+  const { role, log, config } = member;
+  if (role.role !== 'leader') return [];
+  const replicas = Array.from(role.replicas.values(), ({ key }) => key);
+  const observers = replicas.filter((key) => !log.voters.has(key) && isCaughtUp(member, role, key));
+  return log.voters.voters
+    .filter((voter) => describeReplica(member, role, voter).lastCaughtUpAgeMs > config.fetchTimeoutMs)
+    .map(({ id, directoryId }) => ({
+      id,
+      directoryId,
+      newDirectoryId: observers.find((one) => one.id === id)?.directoryId,
+    }));
 }

@@ -7,7 +7,7 @@
  * resigns before it serves any request.
  */
 import { assert, unreachable, zeroUuid, type Core } from '@tidelog/base';
-import { handleDescribeQuorum } from './describe.ts';
+import { handleDescribeQuorum, laggingVoters, type LaggingVoter } from './describe.ts';
 import { onDiskStalled, onQuorumStatePersisted } from './disk-stall.ts';
 import { handleVote, onVoteResponse, pollElection } from './election.ts';
 import {
@@ -84,6 +84,10 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
 
   get isVoter(): boolean {
     return this.#member.isVoter;
+  }
+
+  get laggingVoters(): LaggingVoter[] {
+    return laggingVoters(this.#member);
   }
 
   get leaderId(): number {

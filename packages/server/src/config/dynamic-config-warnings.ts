@@ -1,5 +1,5 @@
 /** Logs a warning for each dynamic setting that has no effect on this node, at startup and when the setting changes. */
-import { ConfigResourceType, unprefixedKey, whyIneffective } from '@tidelog/config';
+import { ConfigResourceType, hiddenSettings, unprefixedKey, whyIneffective } from '@tidelog/config';
 import { RateLimitedLog, type Logger, type World } from '@tidelog/base';
 import { emptyMetadataImage, resourceOfKey, type MetadataPublisher } from '@tidelog/metadata';
 import type { NodeConfig } from './node-config.ts';
@@ -8,10 +8,17 @@ const typeNames = new Map<number, string>(Object.entries(ConfigResourceType).map
 
 export function dynamicConfigWarnings(
   { world, logger }: { readonly world: Pick<World, 'clock'>; readonly logger: Logger },
-  { nodeId, layout }: NodeConfig,
+  { nodeId, layout, settings }: NodeConfig,
 ): MetadataPublisher {
   const log = new RateLimitedLog(world, logger);
   let previous = emptyMetadataImage.configs;
+  const warnAboutHidden = (defaults: ReadonlyMap<string, string>): void => {
+    for (const { key, value, staticKey, staticValue, command } of hiddenSettings(settings.staticConfig, defaults)) {
+      if (previous.clusterDefault().get(key) === value) continue;
+      const text = `a dynamic default overrides ${staticKey}=${staticValue} with ${key}=${value}`;
+      log.write('warn', `hidden ${key}`, {}, `${text}. To use the configured value, run "${command}"`);
+    }
+  };
   return {
     name: 'configuration warnings',
     onMetadata({ configs }, { changes }) {
@@ -29,6 +36,7 @@ export function dynamicConfigWarnings(
           log.write('warn', kind, fields, `ignoring the dynamic setting ${name} because ${why}`);
         }
       }
+      if (configs.clusterDefault() !== previous.clusterDefault()) warnAboutHidden(configs.clusterDefault());
       previous = configs;
     },
   };

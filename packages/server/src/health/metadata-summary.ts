@@ -1,6 +1,6 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
 import { schemaRegistryMinIsr } from '@tidelog/broker';
-import { overrideOf, type BrokerSettings } from '@tidelog/config';
+import { hiddenSettings, overrideOf, type BrokerSettings } from '@tidelog/config';
 import { offsetsTopic, schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped } from '@tidelog/base';
 import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
 import {
@@ -14,6 +14,7 @@ import {
 
 export interface SummaryOptions {
   readonly settings: BrokerSettings;
+  readonly staticConfig: ReadonlyMap<string, string>;
   readonly interBrokerListenerName: string;
 }
 
@@ -66,6 +67,7 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
       internalTopics,
       syncingTopicWithLowMinIsr,
       lowMinIsrs: lowMinIsrs(image, settings, minIsrOf),
+      hiddenSettings: hiddenSettings(options.staticConfig, configs.clusterDefault()),
       emptyBrokers: yield* emptyBrokers(image),
       partitions: yield* summarizePartitions(topics, minIsrOf, domains),
       settings: Object.fromEntries(checkedSettings.map((key) => [key, settings[key]])),

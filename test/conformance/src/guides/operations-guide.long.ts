@@ -164,7 +164,6 @@ test('a dynamic quorum replaces the disk of a controller, and then retires it', 
   await operator.step('docs/operate/upgrading.md', 'tidelog features upgrade --feature kraft.version=1');
   const node = cluster.node(3);
   const voter = (): string => `--controller-id 3 --controller-directory-id=${directoryId(node)}`;
-  const oldVoter = voter();
   await node.signal('SIGKILL');
   rmSync(node.dataDirectory, { recursive: true });
 
@@ -173,11 +172,9 @@ test('a dynamic quorum replaces the disk of a controller, and then retires it', 
     'controller.quorum.bootstrap.servers': cluster.nodes.map(controllerAddress).join(','),
   });
   node.spawn();
-  await operator.waitFor('tidelog quorum describe', /3 +observer/);
-  expect(await operator.run('tidelog quorum describe')).toContain(directoryId(node));
-  await operator.run(`
-    tidelog quorum remove-controller ${oldVoter}
-    tidelog quorum add-controller ${voter()} --endpoint CONTROLLER://${controllerAddress(node)}`);
+  const doctor = 'tidelog doctor --json || true';
+  await operator.waitFor(doctor, 'has a new disk');
+  await operator.run(must((await operator.run(doctor)).match(/tidelog quorum \w+-controller [^\\]+/g)).join('\n'));
   await operator.waitFor('tidelog quorum describe', new RegExp(`3 +voter .*${directoryId(node)}`));
   await operator.waitForReplicas();
 

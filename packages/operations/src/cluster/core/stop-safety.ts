@@ -1,4 +1,4 @@
-/** Decides whether a node can be stopped or removed without making a partition or the quorum unavailable. */
+/** Decides whether nodes can be stopped or removed without making a partition or the quorum unavailable. */
 import { counted } from '@tidelog/base';
 
 /** The replicas of a partition, or the voters of the metadata quorum. */
@@ -16,6 +16,8 @@ export interface Redundancy {
   readonly partitions: readonly ReplicaSet[];
   /** The IDs of the registered brokers, including fenced ones. */
   readonly brokers: readonly number[];
+  /** The known racks, by node ID. A dedicated controller has the rack of a broker on its host. */
+  readonly racks: ReadonlyMap<number, string>;
 }
 
 export interface SafetyCheck {
@@ -25,20 +27,47 @@ export interface SafetyCheck {
   readonly warnings: readonly string[];
 }
 
-/** @throws {Error} If the node is not part of the cluster, because a mistyped ID must not pass the check. */
-export function checkStop({ quorum, partitions, brokers }: Redundancy, nodeId: number): SafetyCheck {
+/** @throws {Error} If a node is not part of the cluster, because a mistyped ID must not pass the check. */
+export function checkStop({ quorum, partitions, brokers }: Redundancy, nodeIds: readonly number[]): SafetyCheck {
   const nodes = [...new Set([...quorum.members, ...brokers])].toSorted((a, b) => a - b);
-  if (!nodes.includes(nodeId)) throw new Error(`node ${nodeId} does not exist: the nodes are ${nodes.join(', ')}`);
+  const unknown = nodeIds.find((id) => !nodes.includes(id));
+  if (unknown !== undefined) throw new Error(`node ${unknown} does not exist: the nodes are ${nodes.join(', ')}`);
   const obstacles: string[] = [];
   const warnings: string[] = [];
   for (const { name, members, inSync, required } of [quorum, ...partitions]) {
-    if (!inSync.includes(nodeId) || inSync.length > required) continue;
-    const missing = members.filter((id) => !inSync.includes(id));
-    if (missing.length === 0)
-      warnings.push(`${name} has no spare replica and rejects writes while the node is stopped`);
-    else obstacles.push(`${name} needs ${counted(required, 'replica')} in sync: wait for node ${missing.join(' or ')}`);
+    const others = members.filter((id) => !nodeIds.includes(id));
+    const missing = others.filter((id) => !inSync.includes(id));
+    if (!inSync.some((id) => nodeIds.includes(id)) || others.length - missing.length >= required) continue;
+    const need = `${name} needs ${counted(required, 'replica')} in sync`;
+    if (members.length > required && others.length < required)
+      obstacles.push(`${need}, but only ${others.length} would remain: stop fewer nodes at a time`);
+    else if (missing.length > 0) obstacles.push(`${need}: wait for node ${missing.join(' or ')}`);
+    else warnings.push(`${name} has no spare replica and rejects writes while the node is stopped`);
   }
   return { obstacles, warnings };
+}
+
+/** @throws {Error} If no broker is in the rack. */
+export function nodesInRack({ racks }: Redundancy, rack: string): number[] {
+  const ids = [...racks].flatMap(([id, name]) => (name === rack ? id : []));
+  if (ids.length > 0) return ids;
+  const known = [...new Set(racks.values())].toSorted().join(', ');
+  throw new Error(
+    `rack ${rack} does not exist: ${known === '' ? 'no broker sets broker.rack' : `the racks are ${known}`}`,
+  );
+}
+
+/**
+ * Like `checkStop`, for a whole rack. Its maintenance also stops the dedicated controllers in it. If the rack of a
+ * controller is unknown, the quorum must be able to lose any one of them, unless `nodeIds` already has a controller.
+ */
+export function checkRackStop(redundancy: Redundancy, nodeIds: readonly number[]): SafetyCheck {
+  const { quorum, racks } = redundancy;
+  const unplaced = quorum.inSync.filter((id) => !racks.has(id));
+  if (unplaced.length === 0 || quorum.members.some((id) => nodeIds.includes(id))) return checkStop(redundancy, nodeIds);
+  const { obstacles, warnings } = checkStop(redundancy, [...nodeIds, ...unplaced.slice(0, 1)]);
+  const assumption = `this assumes that at most one of the controllers ${unplaced.join(', ')} is in the rack: pass their IDs if more are`;
+  return { obstacles, warnings: [assumption, ...warnings] };
 }
 
 export function checkRemoval({ quorum, partitions }: Redundancy, nodeIds: readonly number[]): SafetyCheck {

@@ -282,6 +282,11 @@ export const causes = {
     summary: 'A TLS certificate expires soon',
     advice: 'Replace the key store or trust store file. The node reloads it without a restart.',
   },
+  'voter-lagging': {
+    severity: 'warning',
+    summary: 'A running controller does not count toward the quorum',
+    advice: 'Check its log and its connection to the active controller. Do not stop another controller meanwhile.',
+  },
   'low-redundancy': {
     severity: 'warning',
     summary: 'The loss of one broker, host or rack would stop writes',
@@ -345,6 +350,12 @@ export const causes = {
     severity: 'info',
     summary: 'The authorizer recently denied requests',
     advice: 'If the client needs the permission, grant it with "tidelog acls create".',
+    isSensitive: true,
+  },
+  'setting-overridden': {
+    severity: 'info',
+    summary: 'A dynamic default overrides a setting in a configuration file',
+    advice: 'Run "tidelog doctor" for the setting and the command that removes the default.',
     isSensitive: true,
   },
   'empty-broker': {

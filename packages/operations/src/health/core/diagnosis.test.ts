@@ -556,3 +556,22 @@ test.each([
   ];
   expect(severitiesOf(report(1, { recentLog }))).toEqual([`warning ${cause}`, 'info requests-rejected']);
 });
+
+test('a lagging voter is reported unless its node is down, also if the leader is a dedicated controller', () => {
+  const laggingVoters = [{ id: 3, directoryId: 'old', listener: 'CONTROLLER' }];
+  expect(severitiesOf(report(1, { laggingVoters }))).toEqual(['warning voter-lagging']);
+  expect(severitiesOf(report(1, { laggingVoters }, { 3: { kind: 'connectionRefused' } }))).toEqual(['error node-down']);
+  const voters = report(2).voters.map((one) =>
+    one.id === 1 ? { ...one, disks: { directories: [], laggingVoters } } : one,
+  );
+  expect(severitiesOf(report(2, { voters }))).toEqual(['warning voter-lagging']);
+});
+
+test.each([
+  ['log.retention.ms', '1', 'info setting-overridden'],
+  ['min.insync.replicas', '3', 'info setting-overridden'],
+  ['min.insync.replicas', '1', 'warning low-redundancy'],
+])('the dynamic default %s=%s that hides a static value is a %s', (key, value, expected) => {
+  const hiddenSettings = [{ key, value, staticKey: key, staticValue: '2', command: '' }];
+  expect(severitiesOf(report(1, { metadata: { ...metadata, hiddenSettings } }))).toEqual([expected]);
+});

@@ -9,6 +9,7 @@ import { clientFindings } from './client-findings.ts';
 import { bootstrapFindings, unknownStateFindings } from './connection-findings.ts';
 import { diskFindings } from './disk-findings.ts';
 import type { Examination } from './examination.ts';
+import { hiddenSettingFindings } from './hidden-settings.ts';
 import { hostFindings } from './host-findings.ts';
 import { nodeFindings } from './node-findings.ts';
 import type { NodeReport } from './node-report.ts';
@@ -16,6 +17,7 @@ import { partitionFindings } from './partition-findings.ts';
 import { progressFindings } from './progress-findings.ts';
 import { remoteFindings } from './remote-storage.ts';
 import { shareFindings } from './share-findings.ts';
+import { voterFindings } from './voter-findings.ts';
 
 const severities: readonly string[] = ['error', 'unknown', 'warning', 'info'];
 const causeOrder = Object.keys(causes);
@@ -28,6 +30,8 @@ export function diagnose(examination: Examination): Finding[] {
     ...bootstrapFindings(examination),
     ...unknownStateFindings(examination),
     ...ofNodes,
+    ...voterFindings(examination, ofNodes),
+    ...hiddenSettingFindings(examination.reports),
     ...progressFindings(examination, ofNodes),
     ...partitionFindings(examination, ofNodes),
     ...clientFindings(examination),

@@ -81,7 +81,7 @@ const loggedCauses: readonly (readonly [RegExp, Cause | undefined])[] = [
   [/^access denied/, 'access-denied'],
   [/^(SASL authentication|TLS handshake) failed/, 'authentication-failed'],
   [/^rejected a request because .* would exceed|^connection rejected/, 'limit-reached'],
-  [/^a limit is nearly reached/, undefined],
+  [/^a limit is nearly reached|^a dynamic default overrides/, undefined],
   [/^the metadata quorum has no|^the certificate "|^the disk is (nearly full|not completing)/, undefined],
   [/^cannot write Raft state|^failed to append to the metadata log|^out of file descriptors/, undefined],
   [/log director(y|ies are) offline|^cannot (back up|check who owns) .*; retrying$/, undefined],

@@ -23,6 +23,8 @@ export interface NodeReport {
   /** The time for which the node has had no contact with a quorum leader. */
   readonly leaderlessMs?: number;
   readonly voters: readonly Peer[];
+  /** The voters that have not replicated the metadata log for a while. Only the quorum leader reports them. */
+  readonly laggingVoters?: readonly LaggingVoter[] | undefined;
   /** The registered brokers at their inter-broker addresses. */
   readonly brokers: readonly BrokerPeer[];
   readonly metadata: MetadataSummary;
@@ -62,7 +64,16 @@ export interface NodeReport {
 }
 
 /** The part of a report that nodes also send to each other, because clients cannot query every node. */
-export type DiskReport = Pick<NodeReport, 'directories' | 'metadataDisk'>;
+export type DiskReport = Pick<NodeReport, 'directories' | 'metadataDisk' | 'laggingVoters'>;
+
+export interface LaggingVoter {
+  readonly id: number;
+  readonly directoryId: string;
+  /** Set if the node runs as an observer, because it has a new disk. */
+  readonly newDirectoryId?: string | undefined;
+  /** The name of the controller listener. */
+  readonly listener: string;
+}
 
 /** The replication delays on a broker. Each list starts with the longest delay. */
 export interface ProgressDelays {
@@ -168,6 +179,10 @@ export interface MetadataSummary {
   readonly lowMinIsrs?: readonly { readonly topic: string; readonly actual: number; readonly expected: number }[];
   /** The unfenced brokers without replicas that a rebalance could use. Drained brokers are omitted. */
   readonly emptyBrokers?: readonly number[] | undefined;
+  /** The node's static settings that have no effect, because a dynamic default has another value. */
+  readonly hiddenSettings?: readonly Readonly<
+    Record<'key' | 'value' | 'staticKey' | 'staticValue' | 'command', string>
+  >[];
   /** The values of `checkedSettings`. */
   readonly settings: Readonly<Record<string, number>>;
   /** Problems with the addresses of the listeners for clients. */

@@ -2,7 +2,7 @@
 import { counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import type { BrokerPeer, NodeReport } from './node-report.ts';
+import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
 import { numbered, someOf } from './phrases.ts';
 
 type Located = Pick<BrokerPeer, 'id' | 'address' | 'rack'>;
@@ -18,11 +18,21 @@ export function failureDomains(brokers: readonly Located[]): Map<number, string[
   return new Map(brokers.map((one) => [one.id, domainsOf(one).filter(isPartial)]));
 }
 
-export function redundancyFindings({ brokers, voters, metadata }: NodeReport): Finding[] {
-  // A dedicated controller registers no rack, but a broker on its host does.
-  const rackOf = (host: string) => brokers.find(({ address }) => address.host === host)?.rack ?? null;
+/** A dedicated controller registers no rack, so it gets that of the brokers on its host, if they have only one. */
+export function dedicatedControllers({ brokers, voters }: NodeReport): (Peer & { readonly rack: string | null })[] {
+  const rackOf = (host: string): string | null => {
+    const [rack = null, ...others] = new Set(
+      brokers.filter(({ address }) => address.host === host).map((one) => one.rack),
+    );
+    return others.length === 0 ? rack : null;
+  };
   const dedicated = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
-  const domains = failureDomains([...brokers, ...dedicated.map((one) => ({ ...one, rack: rackOf(one.address.host) }))]);
+  return dedicated.map((one) => ({ ...one, rack: rackOf(one.address.host) }));
+}
+
+export function redundancyFindings(report: NodeReport): Finding[] {
+  const { brokers, voters, metadata } = report;
+  const domains = failureDomains([...brokers, ...dedicatedControllers(report)]);
   const findings: Finding[] = [];
   const voterIds = voters.map(({ id }) => id);
   for (const [domain, ids] of Map.groupBy(voterIds, (id) => domains.get(id)?.find((one) => one !== `broker ${id}`))) {
