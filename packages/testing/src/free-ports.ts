@@ -11,7 +11,8 @@ import { NodeNetwork } from '@tidelog/base';
 
 const network = new NodeNetwork();
 const host = '127.0.0.1';
-const lowest = 10_000;
+/** `fetch` and browsers block some lower ports, the highest of which is 10,080. */
+const lowest = 10_081;
 /** The ephemeral port range starts at 32,768 on Linux and at 49,152 on other systems. */
 const highest = 32_000;
 const maxFailures = 1000;
