@@ -4,3 +4,4 @@ export { batchOf } from './records.ts';
 export { ShareBroker } from './share-broker.ts';
 export { StandaloneBroker } from './standalone-broker.ts';
 export { TestCluster } from './test-cluster.ts';
+export { LeaderState } from '../replication/core/leader-state.ts';

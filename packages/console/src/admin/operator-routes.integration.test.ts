@@ -112,8 +112,10 @@ test('open and hanging transactions are listed, and each kind is aborted only by
 test('a rebalance is previewed and runs until nothing is left to move', async () => {
   const assignment = Array.from({ length: 9 }, () => [1]);
   await kafka.admin.createTopics({ skewed: { assignment } });
-  const warnings = expect.arrayContaining([{ topic: 'skewed', message: expect.stringContaining('acks=all fail') }]);
-  await eventually('/rebalance/plan').toMatchObject({ warnings });
+  await eventually('/rebalance/plan').toMatchObject({
+    partitions: expect.toSatisfy((count) => Number(count) > 0),
+    warnings: [],
+  });
   expect(await send('POST', '/rebalance', { throttle: 50_000_000 })).toBe(200);
   await eventually('/rebalance').toMatchObject({ state: 'completed', left: 0 });
   await eventually('/rebalance/plan').toMatchObject({ partitions: 0, inProgress: 0 });

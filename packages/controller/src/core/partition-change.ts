@@ -113,7 +113,7 @@ function completeReassignment(next: NextState, options: PartitionChangeOptions):
   const dropsCompleteReplica = next.removing.some(
     (id) => complete.includes(id) && options.uncleanShutdown?.has(id) !== true,
   );
-  if (dropsCompleteReplica && !meetsMinIsr({ ...next, replicas, isr }, options)) return;
+  if (dropsCompleteReplica && !meetsMinIsr({ ...next, replicas, isr, adding: [] }, options)) return;
   next.replicas = replicas;
   next.isr = isr;
   next.adding = [];
@@ -136,8 +136,10 @@ function updateElr(next: NextState, options: PartitionChangeOptions): void {
   );
 }
 
+/** Must agree with the leader's `hasEnoughReplicas`. Adding replicas do not raise the minimum, or a move would block writes. */
 function meetsMinIsr(next: NextState, options: PartitionChangeOptions): boolean {
-  return next.isr.length > 0 && next.isr.length >= Math.min(options.minInSyncReplicas, next.replicas.length);
+  const replicationFactor = next.replicas.length - next.adding.length;
+  return next.isr.length > 0 && next.isr.length >= Math.min(options.minInSyncReplicas, replicationFactor);
 }
 
 function elect(next: NextState, options: PartitionChangeOptions): void {

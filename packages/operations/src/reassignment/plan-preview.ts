@@ -33,7 +33,7 @@ function loadOf(id: number, partitions: readonly Assignment[]): { replicas: numb
   return { replicas: own.length, leaders: own.filter(({ replicas }) => replicas[0] === id).length };
 }
 
-/** A leader caps `min.insync.replicas` at the number of replicas, including those that are still being added. */
+/** A leader caps `min.insync.replicas` at the replication factor. */
 async function minIsrWarnings(
   admin: Admin,
   moves: readonly PartitionState[],
@@ -49,12 +49,6 @@ async function minIsrWarnings(
     const minIsr = Number(entries[key]?.value);
     for (const move of must(byTopic.get(topic))) {
       const [before, after] = [must(factors.get(partitionName(move))), move.replicas.length];
-      if (before < minIsr && move.adding.length > 0) {
-        const message =
-          `${topic} has ${counted(before, 'replica')} but ${key}=${minIsr}, so writes with acks=all fail while a new ` +
-          `replica catches up. To avoid that, set ${key}=${before} on the topic first.`;
-        return [{ topic, message }];
-      }
       if (after < minIsr && after < before) {
         return [
           {

@@ -45,7 +45,7 @@ export class Majority {
       const configured = image.configs.topic(topic).get('min.insync.replicas');
       const minimum = Number(configured ?? minInsyncReplicasOf(topic, this.#cluster.settings));
       return Array.from(partitions, ([index, partition]) => {
-        const minInsyncReplicas = Math.min(minimum, partition.replicas.length);
+        const minInsyncReplicas = Math.min(minimum, partition.replicas.length - partition.addingReplicas.length);
         return { ...partition, topic, index, key: `${id}-${index}`, minInsyncReplicas };
       });
     });

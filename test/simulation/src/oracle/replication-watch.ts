@@ -121,7 +121,8 @@ export class ReplicationWatch {
     const known = this.#of(topic, partition);
     if (leader === undefined || leader.highWatermark <= known.committedEnd) return;
     const { highWatermark, inSync, followers, partitionEpoch } = leader;
-    const min = Math.min(minInsyncReplicasOf(topic, this.#cluster.settings), followers.size + 1);
+    const replicationFactor = followers.size + 1 - (core.assignment?.addingReplicas?.length ?? 0);
+    const min = Math.min(minInsyncReplicasOf(topic, this.#cluster.settings), replicationFactor);
     const decided = this.#decidedIsr(id, replica, partitionEpoch) ?? inSync.committed;
     const proposed = inSync.pending?.isr.map(({ brokerId }) => brokerId) ?? [];
     const waitsFor = new Set([...inSync.maximal, ...decided, ...proposed]);

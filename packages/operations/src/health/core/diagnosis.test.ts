@@ -146,10 +146,10 @@ test('a replica that a reassignment is adding does not make its partition under-
   expect(summary).toMatchObject({ underMinIsr: { count: 0 }, underReplicated: { count: 0 } });
 });
 
-test('a replica that a reassignment is adding raises the minimum ISR size, as it does on the leader', () => {
+test('a replica that a reassignment is adding does not raise the minimum ISR size, as on the leader', () => {
   const partition = { leader: 1, replicas: [1, 2], isr: [1], addingReplicas: [2] };
   const summary = runSteps(summarizePartitions([{ name: 'orders', partitions: [[0, partition]] }], () => 2));
-  expect(summary.underMinIsr).toMatchObject({ count: 1, brokers: [2] });
+  expect(summary.underMinIsr.count).toBe(0);
 });
 
 test('redaction removes the names of groups, and abridging counts the omitted findings', () => {

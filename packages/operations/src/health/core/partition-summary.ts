@@ -45,11 +45,10 @@ export function* summarizePartitions(
       if (leader >= 0 && isr.length === replicas.length) continue;
       const expected = replicas.filter((id) => !addingReplicas.includes(id));
       const missing = expected.filter((id) => !isr.includes(id));
-      // The leader caps the minimum at the number of all replicas, including those that are being added.
-      const minIsr = Math.min(configuredMinIsr, replicas.length);
+      const minIsr = Math.min(configuredMinIsr, expected.length);
       if (leader < 0) offline.add(name, index, expected);
       else if (isr.length < minIsr) {
-        underMinIsr.add(name, index, missing.length > 0 ? missing : addingReplicas);
+        underMinIsr.add(name, index, missing);
         underMinIsrLeaders.add(leader);
       } else if (missing.length > 0) underReplicated.add(name, index, missing);
     }
