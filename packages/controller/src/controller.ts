@@ -53,7 +53,7 @@ import { BrokerProbes } from './broker-probes.ts';
 import { countElections, monitorLimits, publishMetrics, type ControllerCounters } from './controller-metrics.ts';
 import { BrokerSessions } from './core/broker-sessions.ts';
 import { ControllerState } from './core/controller-state.ts';
-import type { Decision, DecisionContext, SteppedDecision } from './core/decision.ts';
+import { changesPerBatch, type Decision, type DecisionContext, type SteppedDecision } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
 import { decideFenceStaleBroker, isControllerCutOff } from './core/decisions/fence-stale-brokers.ts';
 import { isOwnBrokerUnhealed } from './core/decisions/heal-brokers.ts';
@@ -84,6 +84,8 @@ interface ControllerOptions {
 
 /** The maximum number of records per batch for a `divisible` decision. Other decisions are always one batch. */
 const recordsPerBatch = 10_000;
+/** Partitions are offline during a fencing, so it waits for a commit only after a batch that took this long. */
+const slowBatchMs: Millis = 50;
 /** The number of committed records to replay before yielding to the event loop. */
 const recordsPerStep = 256;
 /**
@@ -224,12 +226,13 @@ export class Controller {
       this.#writes.run(() => {
         if (!this.isActive) return this.#notController(reject);
         const decision = decide(this.#context());
-        const committed = runSteps(this.#commit(decision, reject));
-        if (decision.unfinished !== true) return committed;
-        return Promise.resolve(committed).then((response) => {
-          const wasRejected = response !== decision.response;
-          return wasRejected ? response : this.write(decide, reject);
-        });
+        if (decision.unfinished !== true) return runSteps(this.#commit(decision, reject));
+        // A retry of the request can arrive while a batch is uncommitted, and must not add another.
+        if (!this.#writes.isBusy) {
+          void runSteps(this.#commit(decision, reject));
+          this.#pauseUntilCommitted();
+        }
+        return this.#writes.runWhenIdle(() => this.write(decide, reject));
       }),
     );
   }
@@ -457,10 +460,20 @@ export class Controller {
     if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers(dueAt);
     const { records, unfinished, notice } = decidePeriodic(work, this.#context());
     runSteps(this.#append(records, true));
+    if (records.length >= changesPerBatch) this.#pauseUntilCommitted();
     if (notice !== undefined && work === 'removeExpiredTokens') this.#options.logger.warn({}, notice);
     else if (notice !== undefined) logEvent(this.#options.logger, { event: 'self-healing', message: notice });
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
     else if (work === 'healBrokers') this.#resignIf(isOwnBrokerUnhealed, 'its own node keeps delaying another broker');
+  }
+
+  /**
+   * Makes the next batch wait for this one's commit. Replication takes several event loop iterations, and with a
+   * batch in each of them, a slow controller would miss the voters' fetch timeout.
+   */
+  #pauseUntilCommitted(): void {
+    if (!this.#state.hasUncommitted) return;
+    void this.#writes.pauseUntil(this.#commits.wait(this.#lastAppended, undefined, () => undefined));
   }
 
   #defer(work: PeriodicWork, dueAt: Millis): void {
@@ -490,6 +503,8 @@ export class Controller {
    * then, and only the next tick extends the other sessions.
    */
   #fenceStaleBrokers(now: Millis): void {
+    const { clock } = this.#options.world;
+    const startedAt = clock.monotonic();
     const isCutOff = (context: DecisionContext, nodeId: number) => isControllerCutOff({ ...context, now }, nodeId);
     const suspicion = 'it receives no heartbeats from several brokers, so its own network may be faulty';
     while (this.isActive && !this.#resignIf(isCutOff, suspicion)) {
@@ -498,7 +513,8 @@ export class Controller {
       const { brokerId, reason, records, unfinished } = stale;
       runSteps(this.#append(records, true));
       if (unfinished) {
-        // Continue in a later event loop iteration, after waiting heartbeats but before the next client write.
+        if (clock.monotonic() - startedAt >= slowBatchMs) this.#pauseUntilCommitted();
+        // Continue after waiting heartbeats, but before the next client write.
         this.#defer('fenceStaleBrokers', now);
         // A heartbeat can cancel the rest. The broker is then never unfenced, which would have elected it again.
         return this.#defer('electMissingLeaders', now);

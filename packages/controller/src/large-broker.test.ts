@@ -18,7 +18,7 @@ const led = () => partitions().filter(({ leader }) => leader === 1).length;
 const eligible = () => partitions().filter(({ isr, elr }) => isr.includes(1) || elr.includes(1)).length;
 
 /** Commits and runs the timers, and checks each committed state. */
-async function advance(rounds = 10): Promise<void> {
+async function advance(rounds = 20): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     harness.quorum.commit();
     if (broker().fenced) expect(led()).toBe(0);
@@ -59,9 +59,9 @@ afterEach(() => {
   expect(harness.fatal).toEqual([]);
 });
 
-test('a registration appends its next batch only after a commit, and serves other brokers meanwhile', async () => {
+test('a retried registration appends its next batch only after a commit, and serves other brokers meanwhile', async () => {
   await fence();
-  void harness.register(1, newIncarnation);
+  for (let attempt = 0; attempt < 3; attempt++) void harness.register(1, newIncarnation);
   await setImmediate();
   expect(harness.quorum.uncommittedBatches).toBe(1);
   await harness.bringUp(2);
@@ -108,4 +108,20 @@ test('a live broker gets its partitions back after another process has begun to 
 test('one heartbeat takes all replicas of a failed log directory offline', async () => {
   await completed(harness.heartbeat(1, oldEpoch, [], [...broker().logDirs]));
   expect([led(), broker().logDirs]).toEqual([0, []]);
+});
+
+test.each(['slow fencing', 'unfencing'])('%s stops appending while the voters do not commit', async (change) => {
+  if (change === 'unfencing') {
+    await fence();
+    void harness.heartbeat(1, oldEpoch);
+  } else {
+    harness.world.pass(499);
+    harness.world.workMs = 50;
+  }
+  for (let round = 0; round < 10; round++) {
+    harness.world.pass(2);
+    await setImmediate();
+  }
+  // The heartbeat has its own batch.
+  expect(harness.quorum.uncommittedBatches).toBe(change === 'unfencing' ? 2 : 1);
 });

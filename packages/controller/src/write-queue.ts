@@ -18,18 +18,28 @@ export class WriteQueue {
   readonly #clock: Clock;
   readonly #scheduler: Scheduler;
   readonly #short: (() => void)[] = [];
-  readonly #periodic = new Map<string, () => void>();
+  readonly #periodic = new Map<unknown, () => void>();
   readonly #stepped = new Set<() => void>();
   /** True from the start of a stepped write, or from the deferral of a task, until the waiting work starts. */
   #isBusy = false;
+  #isPaused = false;
 
   constructor(world: Pick<World, 'clock' | 'timers'>) {
     this.#clock = world.clock;
     this.#scheduler = Scheduler.of(world);
   }
 
+  /** True if a periodic task or a stepped write must wait. */
   get isBusy(): boolean {
-    return this.#isBusy;
+    return this.#isBusy || this.#isPaused;
+  }
+
+  /** Runs only short writes until `done` resolves. The queue must not be busy. */
+  async pauseUntil(done: Promise<void>): Promise<void> {
+    this.#isPaused = true;
+    await done;
+    this.#isPaused = false;
+    this.#schedule();
   }
 
   /** Runs a write that does not yield. */
@@ -44,7 +54,20 @@ export class WriteQueue {
    */
   defer(name: string, task: () => void): void {
     this.#periodic.set(name, task);
-    if (this.#isBusy) return;
+    this.#schedule();
+  }
+
+  /** Queues the next batch of a write. It runs with the periodic tasks, once the queue is no longer paused. */
+  runWhenIdle<Result>(write: () => Result | Promise<Result>): Promise<Result> {
+    return new Promise((resolve) => {
+      const attempt = (): void => (this.isBusy ? void this.#periodic.set(attempt, attempt) : resolve(settled(write)));
+      this.#periodic.set(attempt, attempt);
+      this.#schedule();
+    });
+  }
+
+  #schedule(): void {
+    if (this.isBusy) return;
     this.#isBusy = true;
     void this.#runWaiting(true);
   }
@@ -55,7 +78,7 @@ export class WriteQueue {
     onClose: (cancel: () => void) => void,
   ): Result | Promise<Result> {
     const write = () => this.#scheduler.run(this.#exclusively(steps), 'high') as Result | Promise<Result>;
-    if (!this.#isBusy) return write();
+    if (!this.isBusy) return write();
     return new Promise((resolve) => {
       const start = (): void => resolve(settled(write));
       this.#stepped.add(start);
