@@ -464,7 +464,8 @@ export class Controller {
     if (notice !== undefined && work === 'removeExpiredTokens') this.#options.logger.warn({}, notice);
     else if (notice !== undefined) logEvent(this.#options.logger, { event: 'self-healing', message: notice });
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
-    else if (work === 'healBrokers') this.#resignIf(isOwnBrokerUnhealed, 'its own node keeps delaying another broker');
+    else if (work === 'healBrokers')
+      this.#resignIf(isOwnBrokerUnhealed, 'its own node, host or rack keeps delaying another broker');
   }
 
   /**

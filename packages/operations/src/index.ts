@@ -61,7 +61,6 @@ export {
 } from './health/core/node-report.ts';
 export { summarizePartitions } from './health/core/partition-summary.ts';
 export { probeResultOf, type Address, type ProbeResult } from './health/core/probe.ts';
-export { failureDomains } from './health/core/redundancy.ts';
 export { remoteFindings, remoteStorageOf } from './health/core/remote-storage.ts';
 export { examineCluster, queryBroker, readReport, type AddressReport } from './health/examine.ts';
 export { readClusterSnapshot, type ClusterSnapshot } from './reassignment/cluster-snapshot.ts';

@@ -5,10 +5,12 @@
  */
 import type { Settings } from '@tidelog/config';
 import { Backlog, backoffMs, type Millis, type SampleTime } from '@tidelog/base';
-import { Demotion, type BrokerImage } from '@tidelog/metadata';
+import { Demotion, type BrokerImage, type ClusterImage } from '@tidelog/metadata';
 import type { ProgressReport } from '@tidelog/protocol';
+import { Topology } from './topology.ts';
 
 export interface Heartbeat {
+  readonly cluster: ClusterImage;
   readonly progress: ProgressReport;
   /** The offset up to which the broker has applied the metadata log. */
   readonly metadataOffset: number;
@@ -17,6 +19,7 @@ export interface Heartbeat {
 }
 
 interface Report extends ProgressReport {
+  readonly brokerId: number;
   readonly brokerEpoch: number;
   readonly receivedAt: Millis;
   readonly metadataOffset: number;
@@ -25,9 +28,12 @@ interface Report extends ProgressReport {
   readonly time: SampleTime;
   /** For each of `unresponsiveLeaders`, the `time` since which every report has listed it. */
   readonly unresponsiveSince: ReadonlyMap<number, Millis>;
-  /** The monotonic time since which every report has listed the same broker, and no other, in `slowBrokers`. */
-  readonly onlySlowSince: ReadonlyMap<number, Millis>;
+  /** For each failure domain that has all `slowBrokers`, the monotonic time since which that held in every report. */
+  readonly onlySlowSince: ReadonlyMap<string, Millis>;
 }
+
+/** Returns true if the accusations of these brokers prove a fault of the accused broker. */
+type AccuserCheck = (accuserIds: readonly number[]) => boolean;
 
 /** A `recovering` broker stays demoted, unless a faulty broker needs its place. */
 type Recovery = 'faulty' | 'recovering' | 'recovered';
@@ -54,14 +60,20 @@ export class BrokerHealth {
   readonly #demotions = new Map<number, { readonly count: number; readonly latestAt: Millis }>();
   /** The epoch in which each broker was fenced because its session expired. */
   readonly #expiredEpochs = new Map<number, number>();
+  #topology: Topology | undefined;
 
   constructor(settings: Settings) {
     this.#settings = settings;
   }
 
+  topologyOf(cluster: ClusterImage): Topology {
+    if (this.#topology?.cluster !== cluster) this.#topology = new Topology(cluster, this.#settings);
+    return this.#topology;
+  }
+
   onHeartbeat(
     { id, epoch }: BrokerImage,
-    { progress, metadataOffset, metadataEndOffset }: Heartbeat,
+    { cluster, progress, metadataOffset, metadataEndOffset }: Heartbeat,
     now: Millis,
   ): void {
     const latest = this.#reports.get(id);
@@ -72,10 +84,17 @@ export class BrokerHealth {
     metadataBacklog.sample(metadataOffset, metadataEndOffset, time);
     const unresponsiveSince = listedSince(progress.unresponsiveLeaders, previous?.unresponsiveSince, clock);
     // A busy machine delays processes unevenly, so its reports do not single out a node.
-    const onlySlow = progress.slowBrokers.length === 1 && !progress.eventLoopBusy ? progress.slowBrokers : [];
+    const onlySlow = progress.eventLoopBusy ? [] : this.topologyOf(cluster).commonDomains(progress.slowBrokers);
     const onlySlowSince = listedSince(onlySlow, previous?.onlySlowSince, now);
     const history = { metadataBacklog, time, unresponsiveSince, onlySlowSince };
-    this.#reports.set(id, { ...progress, ...history, brokerEpoch: epoch, receivedAt: now, metadataOffset });
+    this.#reports.set(id, {
+      ...progress,
+      ...history,
+      brokerId: id,
+      brokerEpoch: epoch,
+      receivedAt: now,
+      metadataOffset,
+    });
   }
 
   onDemoted(brokerId: number, now: Millis): void {
@@ -89,11 +108,13 @@ export class BrokerHealth {
     this.#expiredEpochs.set(id, epoch);
   }
 
-  /** Returns those of the `active` brokers that are back from an expired session without a restart, each only once. */
-  takeReturned(active: readonly BrokerImage[]): BrokerImage[] {
-    const returned = active.filter(({ id, epoch }) => this.#expiredEpochs.get(id) === epoch);
+  /** Returns true if this active broker is back from an expired session without a restart. */
+  hasReturned({ id, epoch }: BrokerImage): boolean {
+    return this.#expiredEpochs.get(id) === epoch;
+  }
+
+  forgetReturns(active: readonly BrokerImage[]): void {
     for (const { id } of active) this.#expiredEpochs.delete(id);
-    return returned;
   }
 
   /** Returns true if a majority of `peers` find none of them slow. */
@@ -115,11 +136,11 @@ export class BrokerHealth {
   }
 
   /**
-   * Returns the reason to demote the broker, or NONE. `peers` are the other active brokers without a known fault. A
-   * majority of them must be healthy apart from their links with this broker, and only those can accuse it. If several
-   * brokers are slow, moving leaderships between them would not help.
+   * Returns the reason to demote the broker, or NONE. `peers` are the active brokers without a known fault outside one
+   * of its failure domains. A majority of them must be healthy apart from their links with that domain, and only those
+   * can accuse it. If several domains are slow, moving leaderships between them would not help.
    */
-  faultOf(broker: BrokerImage, peers: readonly BrokerImage[], now: Millis): Demotion {
+  faultOf(broker: BrokerImage, peers: readonly BrokerImage[], areEnough: AccuserCheck, now: Millis): Demotion {
     const witnesses = this.#witnessesAmong(peers, now);
     if (witnesses.length <= peers.length / 2) return Demotion.NONE;
     const own = this.#reportOf(broker, now);
@@ -129,21 +150,20 @@ export class BrokerHealth {
     if (own?.eventLoopStalled === true && idle.length > peers.length / 2) return Demotion.EVENT_LOOP_STALLED;
     if (this.hasStaleMetadata(broker, peers, now)) return Demotion.METADATA_STALLED;
     const accusers = witnesses.filter((report) => accusedBy(report).includes(broker.id));
-    // One accuser is not enough, because the fault could be its own.
-    if (accusers.length < 2) return Demotion.NONE;
+    if (!areEnough(accusers.map(({ brokerId }) => brokerId))) return Demotion.NONE;
     const isUnreachable = accusers.some(({ unresponsiveLeaders }) => unresponsiveLeaders.includes(broker.id));
     return isUnreachable ? Demotion.UNREACHABLE : Demotion.LAGGING;
   }
 
-  /**
-   * Returns true if the broker has accused one of `peers` for a further timeout, and no other broker has trouble with
-   * that leader. Either end of the link may be at fault.
-   */
-  hasBrokenLink(broker: BrokerImage, peers: readonly BrokerImage[], now: Millis): boolean {
+  /** Returns the leaders that the broker has accused for a further timeout. */
+  lostLeaders(broker: BrokerImage, now: Millis): number[] {
     const own = this.#reportOf(broker, now);
-    if (own === undefined || peers.length < 2) return false;
-    const accusedForMs = (id: number): Millis => own.time.now - (own.unresponsiveSince.get(id) ?? Infinity);
-    if (!peers.some(({ id }) => accusedForMs(id) >= this.#timeoutMs)) return false;
+    if (own === undefined) return [];
+    return [...own.unresponsiveSince].filter(([, since]) => own.time.now - since >= this.#timeoutMs).map(([id]) => id);
+  }
+
+  /** Returns true if none of `peers` finds any of them slow. */
+  areAllHealthy(peers: readonly BrokerImage[], now: Millis): boolean {
     return this.#witnessesAmong(peers, now).length === peers.length;
   }
 
@@ -163,11 +183,11 @@ export class BrokerHealth {
     return broker.demotion !== Demotion.NONE && report !== undefined && lagsOnMetadata(report);
   }
 
-  /** Returns true if this broker alone has delayed one of `peers` for longer than self-healing should take. */
-  keepsDelaying(brokerId: number, peers: readonly BrokerImage[], now: Millis): boolean {
+  /** Returns true if this failure domain alone has delayed one of `peers` for longer than self-healing should take. */
+  keepsDelaying(domain: string, peers: readonly BrokerImage[], now: Millis): boolean {
     return peers.some((peer) => {
       const report = this.#reportOf(peer, now);
-      const delayedForMs = (report?.receivedAt ?? 0) - (report?.onlySlowSince.get(brokerId) ?? Infinity);
+      const delayedForMs = (report?.receivedAt ?? 0) - (report?.onlySlowSince.get(domain) ?? Infinity);
       return delayedForMs >= healingTimeouts * this.#timeoutMs;
     });
   }
@@ -183,13 +203,15 @@ export class BrokerHealth {
   }
 
   /**
-   * Updates a demoted broker's hold time and returns the state of its recovery. `others` are the other active
-   * brokers. As for a demotion, the doubt of one of them does not count, unless no other confirms the recovery.
+   * Updates a demoted broker's hold time and returns the state of its recovery. Only the `active` brokers outside its
+   * failure domains can confirm it. As for a demotion, the doubt of one domain does not count, unless no other confirms.
    */
-  checkRecovery(broker: BrokerImage, others: readonly BrokerImage[], now: Millis): Recovery {
+  checkRecovery(broker: BrokerImage, active: readonly BrokerImage[], topology: Topology, now: Millis): Recovery {
     const { id } = broker;
-    const confirming = others.filter((other) => this.#reportOf(other, now)?.recoveredBrokers.includes(id)).length;
-    const isConfirmed = others.length === 0 || confirming >= Math.max(1, others.length - 1);
+    const others = topology.independentOf(id, active);
+    const doubting = others.filter((other) => this.#reportOf(other, now)?.recoveredBrokers.includes(id) !== true);
+    const isOutvoted = doubting.length < others.length && topology.canFailTogether(doubting.map((one) => one.id));
+    const isConfirmed = doubting.length === 0 || isOutvoted;
     const own = this.#reportOf(broker, now);
     const isSlow = own === undefined || own.slowBrokers.includes(id) || own.metadataBacklog.wasSlow(own.time);
     if (isSlow || !isConfirmed) this.#healthySince.delete(id);
@@ -204,10 +226,10 @@ export class BrokerHealth {
 
   /** Returns the current reports of those `peers` that find none of `peers` slow. */
   #witnessesAmong(peers: readonly BrokerImage[], now: Millis): Report[] {
-    const isPeer = (id: number): boolean => peers.some((peer) => peer.id === id);
+    const peerIds = new Set(peers.map(({ id }) => id));
     return peers
       .flatMap((peer) => this.#reportOf(peer, now) ?? [])
-      .filter(({ slowBrokers }) => !slowBrokers.some(isPeer));
+      .filter(({ slowBrokers }) => !slowBrokers.some((id) => peerIds.has(id)));
   }
 
   get #timeoutMs(): Millis {
@@ -227,11 +249,11 @@ export class BrokerHealth {
 }
 
 /** Returns the time since which each of `ids` has been listed, given those times for the previous list. */
-function listedSince(
-  ids: readonly number[],
-  before: ReadonlyMap<number, Millis> | undefined,
+function listedSince<Id>(
+  ids: readonly Id[],
+  before: ReadonlyMap<Id, Millis> | undefined,
   now: Millis,
-): ReadonlyMap<number, Millis> {
+): ReadonlyMap<Id, Millis> {
   return new Map(ids.map((id) => [id, before?.get(id) ?? now]));
 }
 

@@ -22,6 +22,7 @@ import { MetadataBudget } from '../core/metadata-limits.ts';
 import { managedFeatures } from '../core/supported-features.ts';
 
 export interface BrokerOptions {
+  readonly host?: string;
   readonly rack?: string | null;
   readonly logDirs?: readonly Uuid[];
   readonly incarnationId?: Uuid;
@@ -130,12 +131,12 @@ export class CoreHarness {
   }
 
   register(brokerId: number, options: BrokerOptions = {}): { errorCode: number; brokerEpoch: number } {
-    const { rack = null, clusterId = 'cluster', connectionId = brokerId } = options;
+    const { host = 'localhost', rack = null, clusterId = 'cluster', connectionId = brokerId } = options;
     const request = {
       brokerId,
       clusterId,
       incarnationId: options.incarnationId ?? randomUuid(this.random),
-      listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
+      listeners: [{ name: 'PLAINTEXT', host, port: 9092, securityProtocol: 0 }],
       features: [...(options.features ?? managedFeatures(this.settings))],
       rack,
       isMigratingZkBroker: false,

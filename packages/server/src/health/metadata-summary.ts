@@ -1,12 +1,24 @@
 /** Derives the parts of a health report that come from the cluster metadata. */
 import { schemaRegistryMinIsr } from '@tidelog/broker';
 import { hiddenSettings, overrideOf, type BrokerSettings } from '@tidelog/config';
-import { offsetsTopic, schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped } from '@tidelog/base';
-import { addressFindings, type AdvertisedAddress, type ClusterImage, type MetadataImage } from '@tidelog/metadata';
+import {
+  failureDomains,
+  offsetsTopic,
+  schemaRegistryTopic,
+  shareStateTopic,
+  transactionTopic,
+  type Stepped,
+} from '@tidelog/base';
+import {
+  addressFindings,
+  listenerAddress,
+  type AdvertisedAddress,
+  type ClusterImage,
+  type MetadataImage,
+} from '@tidelog/metadata';
 import {
   checkedSettings,
   drainedBrokers,
-  failureDomains,
   summarizePartitions,
   type BrokerPeer,
   type MetadataSummary,
@@ -79,9 +91,9 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
 }
 
 export function registeredBrokers(cluster: ClusterImage, interBrokerListenerName: string): BrokerPeer[] {
-  return Array.from(cluster.brokers.values(), ({ id, rack, fenced, endpoints }) => {
-    const { host = '', port = 0 } = endpoints.get(interBrokerListenerName) ?? [...endpoints.values()][0] ?? {};
-    return { id, rack, address: { host, port }, isFenced: fenced };
+  return Array.from(cluster.brokers.values(), (broker) => {
+    const { id, rack, fenced } = broker;
+    return { id, rack, address: listenerAddress(broker, interBrokerListenerName), isFenced: fenced };
   });
 }
 

@@ -58,7 +58,8 @@ export function decideBrokerHeartbeat(
   const next = nextState(context, request, { broker, hasMoreToLeave: leaving.length === changesPerBatch });
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: currentMetadataOffset, connectionId }, context.now);
   const offsets = { metadataOffset: currentMetadataOffset, metadataEndOffset: context.image.offset };
-  context.sessions.health.onHeartbeat(broker, { progress: request.progress, ...offsets }, context.now);
+  const heartbeat = { cluster: context.image.cluster, progress: request.progress, ...offsets };
+  context.sessions.health.onHeartbeat(broker, heartbeat, context.now);
   const isLeaving = next === 'CONTROLLED_SHUTDOWN' && leaving.length > 0;
   const records = [...transition(context, broker, next), ...(isLeaving ? leaving : []), ...cordon(broker, request)];
   if (isLeaving || (next === 'CONTROLLED_SHUTDOWN' && current !== next)) {

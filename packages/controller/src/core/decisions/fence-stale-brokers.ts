@@ -56,16 +56,18 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
 
 /**
  * Returns true if a session has expired and the fault is more likely the controller's than the broker's, because
- * several brokers on other nodes are silent at once. A successor that has never heard from the same brokers fences
- * them, unless it hears from no other node either.
+ * brokers in several failure domains are silent at once. A successor that has never heard from the same brokers fences
+ * them, unless it hears from no broker outside its own domains either.
  */
 export function isControllerCutOff({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
   const expired = sessions.expired(now);
   if (expired.length === 0) return false;
   const others = [...image.cluster.brokers.values()].filter(({ id, fenced }) => id !== nodeId && !fenced);
   const silent = others.map(({ id }) => id).filter((id) => sessions.isSilent(id, now));
-  const suspects = silent.length === others.length ? silent : silent.filter((id) => sessions.metadataOffset(id) >= 0);
-  return suspects.length >= 2 && suspects.some((id) => expired.includes(id));
+  const topology = sessions.health.topologyOf(image.cluster);
+  const isAlone = topology.independentOf(nodeId, others).every(({ id }) => silent.includes(id));
+  const suspects = isAlone ? silent : silent.filter((id) => sessions.metadataOffset(id) >= 0);
+  return !topology.canFailTogether(suspects) && suspects.some((id) => expired.includes(id));
 }
 
 function fencing({ id, epoch }: BrokerImage): MetadataRecord {

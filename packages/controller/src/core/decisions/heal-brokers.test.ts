@@ -2,10 +2,10 @@ import type { TestSettings } from '@tidelog/config/testing';
 import { must } from '@tidelog/base';
 import { Demotion } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
-import { CoreHarness } from '../../testing/core-harness.ts';
+import { CoreHarness, type BrokerOptions } from '../../testing/core-harness.ts';
 import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
-import { decideFenceStaleBroker } from './fence-stale-brokers.ts';
-import { decideHealBrokers } from './heal-brokers.ts';
+import { decideFenceStaleBroker, isControllerCutOff } from './fence-stale-brokers.ts';
+import { decideHealBrokers, isOwnBrokerUnhealed } from './heal-brokers.ts';
 
 type Heartbeat = NonNullable<Parameters<CoreHarness['heartbeat']>[1]>;
 type Report = NonNullable<Heartbeat['progress']>;
@@ -20,19 +20,25 @@ const recovered = (id: number): Heartbeat => reporting({ recoveredBrokers: [id] 
 const firstUnreachable = { 2: unreachable(1), 3: unreachable(1) };
 const firstRecovered = { 2: recovered(1), 3: recovered(1) };
 
-/** Three brokers. Broker n is the preferred leader of partition n - 1 of the topic `t`. */
+/** Three brokers by default. Broker n is the preferred leader of partition n - 1 of the topic `t`. */
 class Cluster extends CoreHarness {
   readonly notices: string[] = [];
+  readonly ids: readonly number[];
 
-  constructor(settings: TestSettings = {}) {
+  constructor(settings: TestSettings = {}, brokers: readonly BrokerOptions[] = [{}, {}, {}]) {
     super({ settings });
-    this.bringUp([1, 2, 3]);
-    const assignments = [1, 2, 3].map((id) => [id, (id % 3) + 1, ((id + 1) % 3) + 1]);
+    this.ids = brokers.map((_, index) => index + 1);
+    for (const id of this.ids) this.bringUp([id], brokers[id - 1]);
+    const assignments = this.ids.map((id) => [id, (id % brokers.length) + 1, ((id + 1) % brokers.length) + 1]);
     this.createTopic('t', { assignments, configs: { 'min.insync.replicas': '2' } });
   }
 
   get demotions(): Demotion[] {
     return [1, 2, 3].map((id) => must(this.state.image.cluster.broker(id)).demotion);
+  }
+
+  get demoted(): number[] {
+    return this.ids.filter((id) => this.state.image.cluster.isDemoted(id));
   }
 
   get leaders(): number[] {
@@ -43,7 +49,7 @@ class Cluster extends CoreHarness {
   run(seconds: number, heartbeats: Heartbeats = {}): void {
     for (let second = 0; second < seconds; second++) {
       this.now += 1000;
-      for (const id of [1, 2, 3]) {
+      for (const id of this.ids) {
         const heartbeat = heartbeats[id] ?? {};
         if (heartbeat !== 'silent') this.heartbeat(id, heartbeat);
       }
@@ -353,5 +359,100 @@ describe('stale metadata', () => {
     cluster.now += 60_000;
     cluster.run(1, { 1: stale });
     expect(cluster.notices).toEqual([]);
+  });
+});
+
+describe('failure domains', () => {
+  /** Each letter is the rack or host of one broker. */
+  const inRacks = (racks: string): BrokerOptions[] => Array.from(racks, (rack) => ({ rack }));
+  const onHosts = (hosts: string): BrokerOptions[] => Array.from(hosts, (host) => ({ host }));
+  const from = (ids: readonly number[], heartbeat: Heartbeat | 'silent'): Heartbeats =>
+    Object.fromEntries(ids.map((id) => [id, heartbeat]));
+  const accusing = (ids: number[], more: Report = {}): Heartbeat =>
+    reporting({ unresponsiveLeaders: ids, slowBrokers: ids, ...more });
+  const sixBrokers = (settings: TestSettings = {}): Cluster => new Cluster(settings, inRacks('abcabc'));
+  const firstRackUnreachable = from([2, 3, 5, 6], accusing([1, 4]));
+
+  it.each<[string, BrokerOptions[], number[]]>([
+    ['a rack', inRacks('abcabc'), [1, 4]],
+    ['a rack with most of the brokers', inRacks('abcaa'), [1, 4, 5]],
+    ['a host without a rack', onHosts('abcabc'), [1, 4]],
+    ['a host in the only rack', onHosts('abcabc').map((one) => ({ ...one, rack: 'r' })), [1, 4]],
+    ['one broker of a rack', inRacks('abcabc'), [1]],
+    ['one broker in the only rack', inRacks('aaaaaa'), [1]],
+    ['one broker in two racks', inRacks('aba'), [2]],
+    ['a broker whose followers share a host', onHosts('abbacc'), [1]],
+  ])('demotes %s that is unreachable, until it has recovered', (_, brokers, faulty) => {
+    const cluster = new Cluster({}, brokers);
+    const others = cluster.ids.filter((id) => !faulty.includes(id));
+    const followers = others.filter((id) => faulty.some((one) => cluster.partition('t', one - 1).isr.includes(id)));
+    cluster.run(1, from(followers, accusing(faulty)));
+    expect(cluster.demoted).toEqual(faulty);
+    cluster.run(40, from(others, reporting({ recoveredBrokers: faulty })));
+    expect(cluster.demoted).toEqual([]);
+  });
+
+  it.each<[string, string, Heartbeats]>([
+    ['all disks are stalled', 'abcabc', Object.fromEntries([1, 2, 3, 4, 5, 6].map((id) => [id, stalledDisk(id)]))],
+    ['two racks are slow', 'abcabc', from([1, 2, 3, 4, 5, 6], accusing([1, 2, 4, 5]))],
+    ['only one rack accuses a broker', 'abcabc', from([2, 5], accusing([1]))],
+    [
+      'the only two racks accuse each other',
+      'abab',
+      { ...from([1, 3], accusing([2, 4])), ...from([2, 4], accusing([1, 3])) },
+    ],
+  ])('demotes no broker if %s', (_, racks, heartbeats) => {
+    const cluster = new Cluster({}, inRacks(racks));
+    cluster.run(60, heartbeats);
+    expect(cluster.notices).toEqual([]);
+  });
+
+  it('does not let the brokers of a rack confirm their own recovery', () => {
+    const cluster = sixBrokers();
+    cluster.run(1, firstRackUnreachable);
+    cluster.run(60, { 1: recovered(4), 4: recovered(1), ...from([3, 6], 'silent') });
+    expect(cluster.demoted).toEqual([1, 4]);
+  });
+
+  it('lifts the demotions of a recovering rack early if another rack becomes faulty', () => {
+    const cluster = sixBrokers();
+    cluster.run(1, firstRackUnreachable);
+    cluster.run(9, from([1, 3, 4, 6], accusing([2, 5], { recoveredBrokers: [1, 4] })));
+    expect(cluster.demoted).toEqual([2, 5]);
+  });
+
+  it('demotes all brokers of a rack that missed their heartbeats', () => {
+    const cluster = sixBrokers();
+    cluster.run(11, from([1, 4], 'silent'));
+    cluster.run(1);
+    expect(cluster.demoted).toEqual([1, 4]);
+  });
+
+  it('demotes only one end of a broken link between two racks', () => {
+    const cluster = sixBrokers();
+    cluster.createTopic('__transaction_state', { assignments: [[1, 2, 3]] });
+    cluster.run(5, { ...from([1, 4], accusing([2, 5])), ...from([2, 5], accusing([1, 4])) });
+    expect(cluster.demoted).toEqual([1, 4]);
+  });
+
+  it.each([
+    { silent: [2, 5], isCutOff: false },
+    { silent: [2, 3], isCutOff: true },
+  ])('makes the controller suspect itself only if several racks are silent: %j', ({ silent, isCutOff }) => {
+    const cluster = sixBrokers();
+    cluster.run(8, from(silent, 'silent'));
+    cluster.now += 1000;
+    expect(isControllerCutOff(cluster.context, 1)).toBe(isCutOff);
+  });
+
+  it.each([
+    { nodeId: 1, slowBrokers: [1, 4], isUnhealed: true },
+    { nodeId: 11, slowBrokers: [1, 4], isUnhealed: true },
+    { nodeId: 1, slowBrokers: [1, 4, 3], isUnhealed: false },
+    { nodeId: 11, slowBrokers: [3, 6], isUnhealed: false },
+  ])('makes the controller suspect itself if its rack alone stays slow: %j', ({ nodeId, slowBrokers, isUnhealed }) => {
+    const cluster = sixBrokers({ 'node.id': nodeId, 'broker.rack': 'a' });
+    cluster.run(11, { 2: reporting({ slowBrokers }) });
+    expect(isOwnBrokerUnhealed(cluster.context, nodeId)).toBe(isUnhealed);
   });
 });

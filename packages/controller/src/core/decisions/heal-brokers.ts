@@ -5,6 +5,9 @@
  *
  *    healthy ──faulty while the others are healthy──▶ demoted ──passes probes for the hold time──▶ healthy
  *
+ * The brokers of a host or rack can share a fault, so each rule is tried for every failure domain of a broker, with the
+ * brokers outside that domain as its peers.
+ *
  * Each decision does one of these steps, so that the next one is planned on the updated metadata image.
  */
 import { shareStateTopic, transactionTopic } from '@tidelog/base';
@@ -12,6 +15,7 @@ import { Demotion, demotionReasons, type BrokerImage, type MetadataRecord } from
 import type { DecisionContext, PeriodicDecision } from '../decision.ts';
 import { planDemotedLeaders, topicsOf } from '../partition-changes.ts';
 import { minInSyncReplicas } from '../topic-settings.ts';
+import type { Topology } from '../topology.ts';
 
 /** The maximum number of partition changes per batch, so that a handover does not block the event loop. */
 const changesAtOnce = 500;
@@ -22,35 +26,39 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
   const { image, settings, sessions, now } = context;
   const brokers = [...image.cluster.brokers.values()];
   const active = brokers.filter(({ id }) => image.cluster.isActive(id));
-  const returned = findReturned(context, active);
   if (!settings.current['self.healing.enable']) {
+    sessions.health.forgetReturns(active);
     const demoted = brokers.find(isDemoted);
     return demoted === undefined ? { records: [] } : lift(demoted, 'self.healing.enable is false');
   }
   for (const { id } of brokers) if (!image.cluster.isActive(id)) sessions.health.onInactive(id);
   const demoted = active.filter(isDemoted);
-  let exchangeable: BrokerImage | undefined;
+  const topology = topologyOf(context);
+  const recovering: BrokerImage[] = [];
   for (const broker of demoted) {
-    const recovery = sessions.health.checkRecovery(broker, except(active, broker), now);
+    const recovery = sessions.health.checkRecovery(broker, active, topology, now);
     if (recovery === 'recovered') return lift(broker, 'it has recovered');
-    if (recovery === 'recovering') exchangeable = broker;
+    if (recovery === 'recovering') recovering.push(broker);
   }
-  const faulty = findFaulty(
-    context,
-    active.filter((broker) => !isDemoted(broker) || broker === exchangeable),
-  );
-  // Demote only a minority, because the other brokers must carry the whole load.
-  if (demoted.length < Math.max(1, Math.floor((active.length - 1) / 2))) {
-    const found = faulty ?? returned ?? findBrokenLink(context, active);
-    if (found !== undefined) return demote(context, found);
-  } else if (faulty !== undefined && exchangeable !== undefined) {
+  const trusted = active.filter((broker) => !isDemoted(broker) || recovering.includes(broker));
+  const faulty = findFaulty(context, trusted);
+  const found = faulty ?? findReturned(context, active) ?? findBrokenLink(context, active);
+  if (found !== undefined) {
+    // Demote only a minority or one failure domain, because the other brokers must carry the whole load.
+    const ids = [...demoted, found.broker].map(({ id }) => id);
+    if (ids.length < active.length / 2 || topology.canFailTogether(ids)) return demote(context, found);
+  }
+  sessions.health.forgetReturns(active);
+  const [exchangeable] = recovering;
+  if (faulty !== undefined && exchangeable !== undefined) {
     return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
   }
   for (const broker of demoted) {
     const records = planDemotedLeaders(context, { brokerId: broker.id, maxChanges: changesAtOnce });
     if (records.length > 0) return { records, unfinished: true };
     // Such a broker cannot learn of its demotion, and gives clients outdated leaders. Fencing hides it from them.
-    if (sessions.health.hasStaleMetadata(broker, except(active, broker), now) && !isIndispensable(context, broker.id)) {
+    const isStale = (peers: BrokerImage[]): boolean => sessions.health.hasStaleMetadata(broker, peers, now);
+    if (topology.peerGroups(broker.id, active).some(isStale) && !isIndispensable(context, broker.id)) {
       sessions.expire(broker.id, 'staleMetadata', now);
     }
   }
@@ -58,12 +66,14 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
 }
 
 /**
- * Returns true if self-healing fails to work around the broker on this controller's own node. The node's fault may
+ * Returns true if self-healing fails to work around the brokers in this controller's own failure domain. Their fault may
  * also keep the other brokers' accusations and ISR changes from reaching this controller.
  */
-export function isOwnBrokerUnhealed({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
+export function isOwnBrokerUnhealed(context: DecisionContext, nodeId: number): boolean {
+  const { image, sessions, now } = context;
   const peers = [...image.cluster.aliveBrokers()].filter((broker) => broker.id !== nodeId && !isDemoted(broker));
-  return sessions.health.keepsDelaying(nodeId, peers, now);
+  const domains = topologyOf(context).commonDomains([nodeId]);
+  return domains.some((domain) => sessions.health.keepsDelaying(domain, peers, now));
 }
 
 interface Faulty {
@@ -72,30 +82,65 @@ interface Faulty {
 }
 
 /** `trusted` are the active brokers whose reports count. */
-function findFaulty({ sessions, now }: DecisionContext, trusted: readonly BrokerImage[]): Faulty | undefined {
-  const suspects = sessions.health.suspects();
+function findFaulty(context: DecisionContext, trusted: readonly BrokerImage[]): Faulty | undefined {
+  const { health } = context.sessions;
+  const suspects = health.suspects();
   for (const broker of trusted.filter((one) => suspects.has(one.id) && !isDemoted(one))) {
-    const demotion = sessions.health.faultOf(broker, except(trusted, broker), now);
-    if (demotion !== Demotion.NONE) return { broker, demotion };
+    for (const peers of topologyOf(context).peerGroups(broker.id, trusted)) {
+      const demotion = health.faultOf(broker, peers, (ids) => areEnoughAccusers(context, broker.id, ids), context.now);
+      if (demotion !== Demotion.NONE) return { broker, demotion };
+    }
   }
   return undefined;
 }
 
+/**
+ * One accuser is not enough, because the fault could be its own. Nor are the accusers of one host or rack, unless the
+ * broker has no independent followers elsewhere.
+ */
+function areEnoughAccusers(context: DecisionContext, brokerId: number, accusers: readonly number[]): boolean {
+  const topology = topologyOf(context);
+  if (accusers.length < 2) return false;
+  if (!topology.canFailTogether(accusers)) return true;
+  const isElsewhere = (id: number): boolean =>
+    !topology.canFailTogether([brokerId, id]) && !topology.canFailTogether([...accusers, id]);
+  for (const { partitions } of topicsOf(context, context.index.topicsOn(brokerId))) {
+    for (const { leader, replicas } of partitions.values()) {
+      if (leader === brokerId && replicas.some(isElsewhere)) return false;
+    }
+  }
+  return context.index.leaderships(brokerId) > 0;
+}
+
 /** Returns a broker that has just been unfenced without a restart. One heartbeat does not prove that it is healthy. */
-function findReturned({ sessions, now }: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
-  const { health } = sessions;
-  const broker = health
-    .takeReturned(active)
-    .find((one) => !isDemoted(one) && health.areHealthy(except(active, one), now));
+function findReturned(context: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
+  const { health } = context.sessions;
+  const topology = topologyOf(context);
+  const broker = active
+    .filter((one) => health.hasReturned(one) && !isDemoted(one))
+    .find(({ id }) => topology.peerGroups(id, active).some((peers) => health.areHealthy(peers, context.now)));
   return broker && { broker, demotion: Demotion.MISSED_HEARTBEATS };
 }
 
 /** Returns one end of a broken link that blocks transactions or share groups. ISR changes suffice for other writes. */
-function findBrokenLink({ image, sessions, now }: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
+function findBrokenLink(context: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
+  const { image, sessions, now } = context;
   if (sessions.health.suspects().size === 0) return undefined;
   if (interconnectedTopics.every((name) => image.topics.get(name) === undefined)) return undefined;
   const leading = active.filter((one) => !isDemoted(one));
-  const broker = leading.find((one) => sessions.health.hasBrokenLink(one, except(leading, one), now));
+  const demoted = active.filter(isDemoted);
+  const topology = topologyOf(context);
+  // All demotions for a link between two hosts must be at the same end.
+  const isAtDemotedEnd = (id: number): boolean => demoted.some((one) => topology.canFailTogether([one.id, id]));
+  const broker = leading.find((one) => {
+    const lost = sessions.health.lostLeaders(one, now).filter((id) => !isAtDemotedEnd(id));
+    // Either end may be at fault if a third domain has no trouble with the lost leader.
+    const showsBrokenLink = (peers: BrokerImage[]): boolean =>
+      peers.some(({ id }) => lost.includes(id)) &&
+      !topology.canFailTogether(peers.map(({ id }) => id)) &&
+      sessions.health.areAllHealthy(peers, now);
+    return lost.length > 0 && topology.peerGroups(one.id, leading).some(showsBrokenLink);
+  });
   return broker && { broker, demotion: Demotion.BROKEN_LINK };
 }
 
@@ -127,6 +172,6 @@ function isDemoted({ demotion }: BrokerImage): boolean {
   return demotion !== Demotion.NONE;
 }
 
-function except(brokers: readonly BrokerImage[], broker: BrokerImage): BrokerImage[] {
-  return brokers.filter((other) => other !== broker);
+function topologyOf({ image, sessions }: DecisionContext): Topology {
+  return sessions.health.topologyOf(image.cluster);
 }

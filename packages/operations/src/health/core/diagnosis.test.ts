@@ -1,5 +1,5 @@
 /** The ambiguous cases of the health model. The CLI's health-model.integration.test.ts covers real clusters. */
-import { runSteps } from '@tidelog/base';
+import { failureDomains, runSteps } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';
@@ -7,7 +7,6 @@ import type { Examination, ExaminedBroker } from './examination.ts';
 import type { DirectoryReport, NodeReport, RemoteReport } from './node-report.ts';
 import { summarizePartitions } from './partition-summary.ts';
 import type { ProbeResult } from './probe.ts';
-import { failureDomains } from './redundancy.ts';
 import { remoteStorageOf } from './remote-storage.ts';
 
 const ids = [1, 2, 3];

@@ -1,33 +1,14 @@
 /** Diagnoses redundancy that is lower than the number of controllers or replicas suggests. */
-import { counted } from '@tidelog/base';
+import { counted, failureDomains, rackOfHost } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
+import type { NodeReport, Peer } from './node-report.ts';
 import { numbered, someOf } from './phrases.ts';
-
-type Located = Pick<BrokerPeer, 'id' | 'address' | 'rack'>;
-
-/**
- * Names the failure domains of each broker: its rack, its host and the broker itself. A domain that has all brokers is
- * omitted, because no placement survives its failure.
- */
-export function failureDomains(brokers: readonly Located[]): Map<number, string[]> {
-  const domainsOf = ({ id, address, rack }: Located): string[] =>
-    [rack ? `rack ${rack}` : [], `host ${address.host}`, `broker ${id}`].flat();
-  const isPartial = (domain: string): boolean => brokers.some((one) => !domainsOf(one).includes(domain));
-  return new Map(brokers.map((one) => [one.id, domainsOf(one).filter(isPartial)]));
-}
 
 /** A dedicated controller registers no rack, so it gets that of the brokers on its host, if they have only one. */
 export function dedicatedControllers({ brokers, voters }: NodeReport): (Peer & { readonly rack: string | null })[] {
-  const rackOf = (host: string): string | null => {
-    const [rack = null, ...others] = new Set(
-      brokers.filter(({ address }) => address.host === host).map((one) => one.rack),
-    );
-    return others.length === 0 ? rack : null;
-  };
   const dedicated = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
-  return dedicated.map((one) => ({ ...one, rack: rackOf(one.address.host) }));
+  return dedicated.map((one) => ({ ...one, rack: rackOfHost(one.address.host, brokers) }));
 }
 
 export function redundancyFindings(report: NodeReport): Finding[] {
