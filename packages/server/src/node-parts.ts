@@ -40,6 +40,8 @@ export interface NodeOptions {
   readonly onFatal: (error: Error) => void;
   /** How long after it is ready the node opens its HTTP listeners, in milliseconds. By default, it does not wait. */
   readonly httpDelayMs?: Millis;
+  /** Whether to build periodic health reports. By default, only a node with an HTTP or admin listener does. */
+  readonly reportsHealth?: boolean;
 }
 
 export interface LinkOptions {

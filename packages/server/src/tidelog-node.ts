@@ -128,7 +128,7 @@ export class TidelogNode {
       exposeCluster(parts, broker);
       await parts.raft.start();
       hooks.add(() => health.close());
-      if (listener !== undefined || config.adminListener !== undefined) health.start();
+      if (options.reportsHealth ?? (listener ?? config.adminListener) !== undefined) health.start();
       notReady = async () => broker?.notReady() ?? (await controller?.notReady());
       await Promise.race([aborted, broker?.ready]);
       signal?.throwIfAborted();

@@ -28,6 +28,7 @@ const flags = readFlags(help(), {
   verbose: { type: 'boolean', default: false },
   debug: { type: 'boolean', default: false },
   all: { type: 'boolean', default: false },
+  hosts: { type: 'boolean', default: false },
   incidents: { type: 'boolean', default: false },
   mirror: { type: 'boolean', default: false },
   ordinary: { type: 'boolean', default: false },
@@ -42,6 +43,8 @@ const flags = readFlags(help(), {
 
 /** Seeds that are a multiple of this number run twice, and their trace hashes must be equal. */
 const determinismInterval = 20;
+/** Ordinary seeds that are a multiple of this number have hosts. */
+const hostsInterval = 7;
 
 if (flags['update-mutation-seeds']) await updateMutationSeeds([...testedMutations, ...mirrorMutations]);
 else process.exitCode = await main();
@@ -90,8 +93,8 @@ async function run(seed: number, liveness: LivenessScenario | undefined): Promis
   const mutation = named !== undefined && flags.ordinary ? { apply: named.apply } : named;
   const options =
     liveness === undefined || flags.ordinary
-      ? { seed, mutation, liveness, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings() }
-      : { seed, mutation, ...directedRun(liveness, settings()) };
+      ? { seed, mutation, liveness, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings(seed) }
+      : { seed, mutation, ...directedRun(liveness, settings(seed)) };
   const simulate = flags.incidents ? runIncidents : flags.mirror ? runMirrorSeed : (named?.run ?? runSeed);
   const result = await simulate({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
   const runsTwice = flags.twice || seed % determinismInterval === 0;
@@ -103,8 +106,12 @@ async function run(seed: number, liveness: LivenessScenario | undefined): Promis
   return { ...result, violation: new Error(message) };
 }
 
-function settings(): Partial<ClusterSettings> {
-  return { ...(flags.all && withAllFeatures), ...(JSON.parse(flags.settings ?? '{}') as Partial<ClusterSettings>) };
+function settings(seed: number): Partial<ClusterSettings> {
+  const isSpecial = flags.all || flags.incidents || flags.mirror || (flags.mutation ?? flags.liveness) !== undefined;
+  const hosts = flags.hosts || (!isSpecial && seed % hostsInterval === 0);
+  const { brokers, racks, ...features } = withAllFeatures;
+  const all = hosts ? features : { ...features, brokers, racks };
+  return { hosts, ...(flags.all && all), ...(JSON.parse(flags.settings ?? '{}') as Partial<ClusterSettings>) };
 }
 
 function faultMs(): number | undefined {
@@ -153,7 +160,7 @@ function report(result: RunResult, liveness: LivenessScenario | undefined): void
   }
   const invariant = 'invariant' in violation ? String(violation.invariant) : 'determinism';
   const twice = invariant === 'determinism' ? ' --twice' : '';
-  const switches = (['all', 'ordinary', 'incidents', 'mirror'] as const).map((name) =>
+  const switches = (['all', 'hosts', 'ordinary', 'incidents', 'mirror'] as const).map((name) =>
     flags[name] ? ` --${name}` : '',
   );
   const given = (['mutation', 'faults', 'fault-seconds', 'settings'] as const).map((name) => {
@@ -189,12 +196,14 @@ function help(): string {
     '--minutes 8 --keep        run seeds for 8 minutes and continue after failures',
     '--twice                   check every seed for determinism, not only one in 20',
     '--all                     enable all optional workloads and fault categories',
+    '--hosts                   run six to nine brokers on three hosts in every seed, not only one in 7',
     '--incidents               lose disks, objects and topics, and recover them from the backup',
     '--mirror                  run "tidelog mirror" between clusters, with its own faults and settings',
     "--mutation 'name'         inject a known bug, which the simulator should detect",
     '  --ordinary              with the settings and faults of the seed, not those of the mutation',
     "--liveness 'name'         require progress during each permanent fault that matches, or 'all'",
     '--liveness any            the same for one permanent fault, which the seed chooses',
+    '  --hosts                 with the fault on all nodes of a host',
     '  --ordinary              after the faults and with the settings of the seed, not the defaults',
     '--update-mutation-seeds   record a detecting seed for each mutation, which speeds up CI',
     '',

@@ -1,6 +1,7 @@
 /** Runs fixed seeds. `npm run explore` runs random ones. */
 import { expect, test } from 'vitest';
 import { withAllFeatures, withoutOptionalFeatures } from './cluster/settings.ts';
+import { hostFaults } from './faults/host-faults.ts';
 import { runSeed } from './run-seed.ts';
 
 const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
@@ -27,3 +28,11 @@ test.each(isAll ? [3, 4, 6] : [3])(
     expect(violation, state).toBeUndefined();
   },
 );
+
+test('faults of whole hosts violate no invariant, and two hosts serve without the third', async () => {
+  const layout = { hosts: true, brokers: 6, racks: 3, dedicatedControllers: true };
+  const settings = { ...withoutOptionalFeatures, ...layout, lossesByPartition: true, deadNode: true };
+  const { violation, state, injected } = await runSeed({ seed: 1, faultMs: 20_000, faults: hostFaults, settings });
+  expect(violation, state).toBeUndefined();
+  expect(injected.size).toBeGreaterThan(0);
+});

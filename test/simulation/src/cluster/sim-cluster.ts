@@ -146,6 +146,11 @@ export class SimCluster {
     return this.nodes.filter(({ state }) => state === 'up');
   }
 
+  /** Returns all nodes on this node's host. Without the setting `hosts`, that is only the node itself. */
+  hostOf({ hostId }: SimNode): SimNode[] {
+    return this.allNodes.filter((node) => node.hostId === hostId);
+  }
+
   /** Returns true and counts an exemption if a replica of this partition is corrupt. */
   toleratesFetchError(topic: string, partition: number): boolean {
     if (this.corruption?.directory.endsWith(`/${topic}-${partition}`) !== true) return false;
@@ -171,12 +176,12 @@ export class SimCluster {
   /** Records a violation or an unexpected error and ends the run. */
   fail(error: unknown, owner?: Owner): void {
     if (this.#violation !== undefined) return;
+    const isNode = owner !== undefined && (owner.id < 100 || this.allNodes.some(({ id }) => id === owner.id));
     // A node that dies at a disk operation runs to the end of its event, with every further operation failing.
-    if (owner?.dead === true && owner.id < 100 && !(error instanceof Violation)) return;
+    if (owner?.dead === true && isNode && !(error instanceof Violation)) return;
     if (error instanceof Violation) this.#violation = error;
     else {
-      const where =
-        owner === undefined ? 'the simulator' : owner.id < 100 ? `node ${owner.id}` : `client ${owner.id - 100}`;
+      const where = owner === undefined ? 'the simulator' : isNode ? `node ${owner.id}` : `client ${owner.id - 100}`;
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
       this.#violation = new Violation('uncaught error', `${where}: ${text}`);
     }

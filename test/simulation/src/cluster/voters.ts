@@ -16,12 +16,12 @@ export function voterName({ id, directoryId }: VoterKey): string {
 }
 
 /** Returns true if every running node's voter set is exactly the controllers with their current directory IDs. */
-export function allControllersAreVoters({ nodes, settings }: ClusterState): boolean {
+export function allControllersAreVoters({ allNodes, settings }: ClusterState): boolean {
   if (settings.quorum === 'static') return true;
-  const wanted = nodes
+  const wanted = allNodes
     .filter(({ isVoter }) => isVoter)
     .map(({ id, directoryId = '' }) => voterName({ id, directoryId }));
-  const views = nodes.flatMap(({ node }) => (node === undefined ? [] : [node.raft.state().voters]));
+  const views = allNodes.flatMap(({ node }) => (node === undefined ? [] : [node.raft.state().voters]));
   return views.length > 0 && views.every((voters) => voters.map(voterName).join() === wanted.join());
 }
 

@@ -15,6 +15,7 @@ import { crashPointFaults } from './crash-point-faults.ts';
 import { derivedFileFaults } from './derived-file-faults.ts';
 import { diskFaults, repairCorruption } from './disk-faults.ts';
 import { pick, type Fault, type FaultContext } from './fault.ts';
+import { hostFaults } from './host-faults.ts';
 import { interruptionFaults } from './interruptions.ts';
 import { lastReplicaFaults } from './last-replica-faults.ts';
 import { logDirMoveFaults } from './log-dir-move-faults.ts';
@@ -52,6 +53,7 @@ export const allFaults: readonly Fault[] = [
   ...emptyVoterFaults,
   ...logDirMoveFaults,
   ...bucketFaults,
+  ...hostFaults,
 ];
 
 export interface NemesisOptions {

@@ -13,7 +13,7 @@ const voterRemoval: Fault = {
   inject(context) {
     const { cluster, random, budget } = context;
     if (cluster.settings.quorum === 'static' || !allControllersAreVoters(cluster)) return false;
-    const voters = cluster.nodes.filter(({ isVoter }) => isVoter);
+    const voters = cluster.allNodes.filter(({ isVoter }) => isVoter);
     const leader = quorumLeader(cluster);
     const first = leader !== undefined && random.next() < 0.4 ? leader : pick(random, voters);
     const others = voters.filter((voter) => voter !== first);

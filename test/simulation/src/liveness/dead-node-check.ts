@@ -1,6 +1,6 @@
 /**
  * Requires progress from a majority. One node stays down after the random faults, because its return could end an
- * outage that the others must end themselves.
+ * outage that the others must end themselves. The other nodes on its host, if any, stay down with it.
  *
  *   the node dies as the faults end ─▶ the others serve ──┐
  *                                                         ├─▶ the others restart, with interruptions ─▶ they serve
@@ -56,20 +56,21 @@ export class DeadNodeCheck {
     using _ = majority.watch();
     await this.#interruptRestarts(majority);
     const served = await majority.serve(
-      (partition) => covered.some(({ key }) => key === partition.key) || hasEligibleSurvivor(partition, dead),
+      (partition) => covered.some(({ key }) => key === partition.key) || hasEligibleSurvivor(partition, majority),
     );
     const isServed = ({ topic, partition }: TopicPartition): boolean =>
       served.some((one) => one.topic === topic && one.index === partition);
     await must(cluster, 'the clients make progress without the dead node', progress(isServed), withinMs);
     cluster.note(`node ${dead.id} returns; the others have served ${served.length} partitions`);
-    dead.supervised = true;
+    for (const node of cluster.hostOf(dead)) node.supervised = true;
   }
 
   /** Returns the partitions that the majority serves directly after the random faults. */
   async #dieNow(dead: SimNode, majority: Majority): Promise<Partition[]> {
     this.#kill(dead);
     const isCovered = (partition: Partition): boolean =>
-      this.#survivesAnyCrash(partition) || hasEligibleSurvivor(partition, dead);
+      (this.#survivesAnyCrash(partition) && commitsOnSurvivor(partition, majority)) ||
+      hasEligibleSurvivor(partition, majority);
     await majority.serve(isCovered);
     await this.#cluster.runUntil(() => false, settleMs);
     return await majority.serve(isCovered);
@@ -95,7 +96,7 @@ export class DeadNodeCheck {
     };
     await must(cluster, 'the cluster has recovered from the random faults', isSettled, withinMs);
     this.#kill(dead);
-    return majority.partitions().filter((one) => one.minInsyncReplicas >= 2 || !one.replicas.includes(dead.id));
+    return majority.partitions().filter((one) => commitsOnSurvivor(one, majority));
   }
 
   /** Without flush.before.ack, only a clean shutdown keeps a replica eligible. */
@@ -109,12 +110,14 @@ export class DeadNodeCheck {
     for (let start = 0; start < starts; start++) await majority.interruptStart(pickStep(random, 'start'), ending());
   }
 
-  #kill(node: SimNode): void {
+  #kill(dead: SimNode): void {
     const { network } = this.#cluster;
-    this.#cluster.note(`node ${node.id} stays down`);
-    endProcess(node, 'SIGKILL', this.#random);
-    // A host without power drops connection attempts instead of rejecting them.
-    network.setPower(node.hostName, this.#random.next() < 0.5);
+    for (const node of this.#cluster.hostOf(dead)) {
+      this.#cluster.note(`node ${node.id} stays down`);
+      endProcess(node, 'SIGKILL', this.#random);
+      // A host without power drops connection attempts instead of rejecting them.
+      network.setPower(node.hostName, this.#random.next() < 0.5);
+    }
   }
 
   /** Returns true if the other nodes form a quorum and do not need this one to repair a loss. */
@@ -123,7 +126,8 @@ export class DeadNodeCheck {
     // Some faults change a node's files once it has stopped.
     const isIntact = (one: SimNode): boolean =>
       one.state !== 'stopping' && one.beforeStart === undefined && !one.isFreshVoter;
-    return corruption === undefined && allNodes.every(isIntact) && budget.mayDie(node) && budget.mayLoseVoter(node);
+    const isDispensable = (one: SimNode): boolean => budget.mayDie(one) && budget.mayLoseVoter(one);
+    return corruption === undefined && allNodes.every(isIntact) && this.#cluster.hostOf(node).every(isDispensable);
   }
 
   /**
@@ -140,6 +144,11 @@ export class DeadNodeCheck {
   }
 }
 
-function hasEligibleSurvivor({ isr, elr }: Partition, dead: SimNode): boolean {
-  return [...isr, ...elr].some((id) => id !== dead.id);
+function hasEligibleSurvivor({ isr, elr }: Partition, majority: Majority): boolean {
+  return [...isr, ...elr].some((id) => !majority.isDead(id));
+}
+
+/** Returns true if the dead replicas are too few to have committed a record on their own. */
+function commitsOnSurvivor({ replicas, minInsyncReplicas }: Partition, majority: Majority): boolean {
+  return replicas.filter((id) => majority.isDead(id)).length < minInsyncReplicas;
 }

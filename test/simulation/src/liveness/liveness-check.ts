@@ -5,7 +5,7 @@
  *   all replicas in sync ─▶ inject ─▶ limit downtime and leader changes ─▶ repair ─▶ leadership returns
  */
 import type { Millis } from '@tidelog/base';
-import { loadTopic } from '../cluster/settings.ts';
+import { hostIdOf, loadTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { allControllersAreVoters } from '../cluster/voters.ts';
@@ -15,7 +15,7 @@ import { must } from '../run-steps.ts';
 import { Violation } from '../violation.ts';
 import type { AvailabilityProbe } from '../workload/availability-probe.ts';
 import type { Workload } from '../workload/workload.ts';
-import type { LivenessScenario } from './partial-faults.ts';
+import { onHost, type LivenessScenario } from './partial-faults.ts';
 
 /** What happened during a scenario's fault. Each figure is that of the worst partition. */
 export interface Availability {
@@ -68,7 +68,7 @@ export class LivenessCheck {
     const node = this.#target();
     if (cluster.violation !== undefined || node === undefined) return;
     cluster.note(`the permanent fault begins: ${this.#scenario.name}, node ${node.id}`);
-    const repair = this.#scenario.inject(cluster, node);
+    const repair = onHost(this.#scenario.inject)(cluster, node);
     if (this.#scenario.promotes === true) this.#promote(node, this.#partitionsOf(node));
     await this.#observe(node, probe);
     if (cluster.violation !== undefined) return;
@@ -128,7 +128,7 @@ export class LivenessCheck {
       const found = `${of} had the leaders ${leaders.join(', ')} ${during}`;
       throw new Violation('leadership flaps', `${found}, expected at most ${maxLeaderChanges} changes`);
     }
-    this.#checkFormerLeader(node, during);
+    for (const faulty of cluster.hostOf(node)) this.#checkFormerLeader(faulty, during);
   }
 
   /** The probe reads the metadata of every broker, but other clients stay with a leader until it returns an error. */
@@ -183,11 +183,15 @@ export class LivenessCheck {
     }
   }
 
-  /** Returns the partitions of the load topic that are designed to accept writes without one of their replicas. */
+  /** Returns the partitions of the load topic that are designed to accept writes without any one host. */
   #redundantPartitions(): PartitionView[] {
     const { views, settings } = this.#cluster;
-    const minReplicas = Math.max(3, settings.minInsyncReplicas + 1);
-    return views.ofTopic(loadTopic).filter(({ replicas }) => replicas.length >= minReplicas);
+    const minReplicas = Math.max(2, settings.minInsyncReplicas);
+    return views.ofTopic(loadTopic).filter(({ replicas }) => {
+      const hostIds = replicas.map((id) => hostIdOf(id, settings));
+      const survives = (lost: number): boolean => hostIds.filter((id) => id !== lost).length >= minReplicas;
+      return new Set(hostIds).size >= 3 && hostIds.every(survives);
+    });
   }
 
   #partitionsOf({ id }: SimNode): PartitionView[] {
@@ -198,7 +202,7 @@ export class LivenessCheck {
   #target(): SimNode | undefined {
     const controller = this.#activeController();
     if (controller === undefined || this.#scenario.target === 'controller') return controller;
-    const brokers = this.#cluster.nodes.filter((node) => node !== controller);
+    const brokers = this.#cluster.nodes.filter(({ hostId }) => hostId !== controller.hostId);
     const leaders = this.#redundantPartitions().map(({ leader }) => leader);
     return brokers.find(({ id }) => leaders.includes(id)) ?? brokers[0];
   }

@@ -22,6 +22,12 @@ test.each([
   expect(leaderChanges).toBeGreaterThan(0);
 });
 
+test('every partition accepts writes again if all brokers of a host are unreachable', async () => {
+  const settings = { hosts: true, brokers: 6, partitions: 6, dedicatedControllers: false };
+  const { leaderChanges } = await run(scenarioNamed('broker listener unreachable on the controller'), settings);
+  expect(leaderChanges).toBe(1);
+});
+
 test('an unreachable leader is replaced with the default durability settings', async () => {
   const settings = { minInsyncReplicas: 1, flushBeforeAck: false, separateMetadataVolume: false };
   const { leaderChanges } = await run(scenarioNamed('broker listener unreachable on the controller'), settings);

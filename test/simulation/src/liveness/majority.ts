@@ -1,4 +1,4 @@
-/** The nodes that remain while one is dead. Restarts them together, and checks that they lose and strand nothing. */
+/** The nodes outside one dead host. Restarts them together, and checks that they lose and strand nothing. */
 import { must as defined, offsetsTopic, shareStateTopic, transactionTopic, type SeededRandom } from '@tidelog/base';
 import { LeaderRecoveryState, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { ErrorCode, Metadata } from '@tidelog/protocol';
@@ -26,15 +26,19 @@ export class Majority {
   readonly nodes: readonly SimNode[];
   readonly #brokers: readonly SimNode[];
   readonly #cluster: SimCluster;
-  readonly #dead: SimNode;
+  readonly #deadIds: readonly number[];
   readonly #random: SeededRandom;
 
   constructor(cluster: SimCluster, dead: SimNode, random: SeededRandom) {
-    this.nodes = cluster.allNodes.filter((node) => node !== dead);
-    this.#brokers = cluster.nodes.filter((node) => node !== dead);
+    this.#deadIds = cluster.hostOf(dead).map(({ id }) => id);
+    this.nodes = cluster.allNodes.filter(({ id }) => !this.isDead(id));
+    this.#brokers = cluster.nodes.filter(({ id }) => !this.isDead(id));
     this.#cluster = cluster;
-    this.#dead = dead;
     this.#random = random;
+  }
+
+  isDead(nodeId: number): boolean {
+    return this.#deadIds.includes(nodeId);
   }
 
   /** Returns all partitions in the newest metadata. At least one broker must be up. */
@@ -98,7 +102,7 @@ export class Majority {
       }
       return required;
     }
-    throw new Violation('majority does not serve', `without node ${this.#dead.id}: ${problems.join('; ')}`);
+    throw new Violation('majority does not serve', `without node ${this.#deadIds.join()}: ${problems.join('; ')}`);
   }
 
   /** Until the result is disposed, no node may report a loss or direct its clients only to the dead node. */
@@ -124,7 +128,7 @@ export class Majority {
   async #probeMetadata(client: SimClient, nodeId: number): Promise<void> {
     while (!client.owner.dead) {
       const response = await client.send({ nodeId, channel: 'any' }, Metadata, { topics: [] }).catch(onlyNetworkErrors);
-      if (response?.brokers.every((broker) => broker.nodeId === this.#dead.id) === true)
+      if (response?.brokers.every((broker) => this.isDead(broker.nodeId)) === true)
         this.#cluster.fail(new Violation('client stranded', `the metadata of node ${nodeId} lists no running broker`));
       await client.sleep(pollIntervalMs);
     }
@@ -154,7 +158,7 @@ export class Majority {
   }
 
   #hasEnoughReplicas({ replicas, minInsyncReplicas }: Partition): boolean {
-    return replicas.filter((id) => id !== this.#dead.id).length >= minInsyncReplicas;
+    return replicas.filter((id) => !this.isDead(id)).length >= minInsyncReplicas;
   }
 
   /** Returns true if the leader is still recovering its lost end, for which it needs the transaction coordinators. */
@@ -168,7 +172,7 @@ export class Majority {
   #serves({ topic, index, key, leader, leaderEpoch, isr }: Partition, ends: Map<string, number>): boolean {
     const broker = this.#brokers.find(({ id }) => id === leader)?.node?.broker?.broker;
     const replica = broker?.replicas.get(topic, index);
-    if (broker === undefined || replica === undefined || isr.includes(this.#dead.id)) return false;
+    if (broker === undefined || replica === undefined || isr.some((id) => this.isDead(id))) return false;
     if (replica.core.checkAppend(-1) !== ErrorCode.NONE) return false;
     const end = ends.get(`${key}:${leaderEpoch}`) ?? replica.logEndOffset;
     ends.set(`${key}:${leaderEpoch}`, end);

@@ -1,6 +1,6 @@
 /**
  * Faults that leave a node half working, and the liveness scenarios that apply them. Network faults affect only the
- * links between nodes, so clients still reach the faulty node.
+ * links between hosts, so clients still reach the faulty node.
  */
 import { assert, type Millis } from '@tidelog/base';
 import { AlterPartition, BrokerHeartbeat, Fetch } from '@tidelog/protocol';
@@ -16,7 +16,7 @@ type PartialFault = (cluster: SimCluster, node: SimNode) => () => void;
 
 export interface LivenessScenario {
   readonly name: string;
-  /** The active controller, or a broker that is not the active controller. */
+  /** The active controller, or a broker on another host. The fault hits all nodes on its host. */
   readonly target: 'broker' | 'controller';
   readonly inject: PartialFault;
   /** True if the operator moves leaderships to the node just after it has become faulty. */
@@ -30,7 +30,7 @@ export interface LivenessScenario {
 type Side = 'inbound' | 'outbound' | 'both';
 
 function linksOf({ network, allNodes }: SimCluster, node: SimNode, side: Side): Link[] {
-  const peers = allNodes.filter((other) => other !== node);
+  const peers = allNodes.filter((other) => other.hostId !== node.hostId);
   return [
     ...(side === 'outbound' ? [] : peers.map((peer) => network.link(peer.hostName, node.hostName))),
     ...(side === 'inbound' ? [] : peers.map((peer) => network.link(node.hostName, peer.hostName))),
@@ -68,11 +68,13 @@ function responses(port: number, api: { readonly key: number }): PacketFilter {
 
 const large: PacketFilter = ({ bytes }) => bytes > 1400;
 
-/** Cuts the link to one other broker in both directions. */
+/** Cuts the link to one other host in both directions. */
 const lostPeer = onLinks(
-  ({ network, nodes }, node) => {
-    const peer = nodes.find(({ id }) => id > node.id) ?? nodes[0] ?? node;
-    return [network.link(node.hostName, peer.hostName), network.link(peer.hostName, node.hostName)];
+  ({ network, nodes, allNodes }, node) => {
+    const { hostId } = nodes.find((other) => other.hostId > node.hostId) ?? nodes[0] ?? node;
+    return allNodes
+      .filter((peer) => peer.hostId === hostId)
+      .flatMap((peer) => [network.link(node.hostName, peer.hostName), network.link(peer.hostName, node.hostName)]);
   },
   (link) => link.cut(),
 );
@@ -150,11 +152,22 @@ function intermittent(fault: PartialFault, { onMs, offMs }: { onMs: Millis; offM
   };
 }
 
-function onAllNodes(fault: PartialFault): PartialFault {
-  return (cluster) => {
-    const repairs = cluster.allNodes.map((node) => fault(cluster, node));
+function onNodes(
+  select: (cluster: SimCluster, node: SimNode) => readonly SimNode[],
+  fault: PartialFault,
+): PartialFault {
+  return (cluster, target) => {
+    const repairs = select(cluster, target).map((node) => fault(cluster, node));
     return () => repairs.forEach((repair) => repair());
   };
+}
+
+function onAllNodes(fault: PartialFault): PartialFault {
+  return onNodes(({ allNodes }) => allNodes, fault);
+}
+
+export function onHost(fault: PartialFault): PartialFault {
+  return onNodes((cluster, node) => cluster.hostOf(node), fault);
 }
 
 const unreachableListener = drop('inbound', requests(brokerPort));
@@ -168,7 +181,7 @@ const hungWrites: PartialFault = (cluster, node) => {
   return slowDevice('disks', { deviceMs: 400, blocksWrites: true })(cluster, node);
 };
 
-const partialFaults: Readonly<Record<string, PartialFault>> = {
+export const partialNetworkFaults: Readonly<Record<string, PartialFault>> = {
   'inbound links cut': impair('inbound', (link) => link.cut()),
   'outbound links cut': impair('outbound', (link) => link.cut()),
   'link to one peer cut': lostPeer,
@@ -188,6 +201,10 @@ const partialFaults: Readonly<Record<string, PartialFault>> = {
   'large packets lost outbound': drop('outbound', large),
   'slow lookups of peers': slowLookups('outbound'),
   'slow lookups by peers': slowLookups('inbound'),
+};
+
+const partialFaults: Readonly<Record<string, PartialFault>> = {
+  ...partialNetworkFaults,
   'slow data disk': slowDevice('data disk', { deviceMs: 6000 }),
   'slow metadata disk': slowDevice('metadata disk', { deviceMs: 6000 }),
   'hung data disk': slowDevice('data disk', { deviceMs: Infinity }),
@@ -212,7 +229,7 @@ const limits = {
   controller: { maxDowntimeMs: 20_000, maxLeaderChanges: 3 },
 };
 
-/** One node is faulty, and the cluster must work around it. */
+/** One host is faulty, and the cluster must work around it. */
 export const permanentFaults: readonly LivenessScenario[] = [
   ...Object.entries(partialFaults).flatMap(([name, inject]) => {
     return targets.map((target) => ({ name: `${name} on the ${target}`, target, inject, ...limits[target] }));
@@ -282,5 +299,8 @@ export function directedRun(
   settings: Partial<ClusterSettings> = {},
 ): { liveness: LivenessScenario; faults: Fault[]; faultMs: Millis; settings: Partial<ClusterSettings> } {
   const overrides = { ...directedSettings.overrides, ...settings.overrides };
-  return { liveness, faults: [], faultMs: 1000, settings: { ...directedSettings, ...settings, overrides } };
+  // With hosts, the seed chooses the nodes, and there is a partition for each broker to lead.
+  const { brokers, racks, dedicatedControllers, ...common } = directedSettings;
+  const layout = settings.hosts === true ? { partitions: 9 } : { brokers, racks, dedicatedControllers };
+  return { liveness, faults: [], faultMs: 1000, settings: { ...common, ...layout, ...settings, overrides } };
 }

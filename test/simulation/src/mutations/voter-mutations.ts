@@ -67,6 +67,21 @@ const removedLeaderCounts = voterMutation({
   },
 });
 
+/** Makes the leader of a static quorum of dedicated controllers assume that all voters have its whole log. */
+const leaderCommitsAlone: Mutation = {
+  ...voterMutation({
+    name: 'a dedicated controller commits without its followers',
+    breaks: ['committed by a majority'],
+    around: ({ role, log }) => {
+      if (role.role === 'leader') for (const replica of role.replicas.values()) replica.endOffset = log.endOffset;
+      return () => undefined;
+    },
+  }),
+  faults: faultsNamed('topic recreation', 'slow and lossy link'),
+  faultMs: 5000,
+  settings: (settings) => ({ ...settings, brokers: 3, dedicatedControllers: true }),
+};
+
 /** Makes a candidate with an empty log win with a majority of the votes, as in plain Raft. */
 const emptyMajorityElects: Mutation = {
   name: 'two empty voters elect each other',
@@ -85,4 +100,9 @@ const emptyMajorityElects: Mutation = {
     }),
 };
 
-export const voterMutations: readonly Mutation[] = [changeNotAwaited, removedLeaderCounts, emptyMajorityElects];
+export const voterMutations: readonly Mutation[] = [
+  changeNotAwaited,
+  removedLeaderCounts,
+  leaderCommitsAlone,
+  emptyMajorityElects,
+];

@@ -1,5 +1,5 @@
 /**
- * Checks the invariants of a dynamic quorum (KIP-853, Raft dissertation chapter 4) against each node's Raft state:
+ * Checks the invariants of the quorum (KIP-853, Raft dissertation chapter 4) against each node's Raft state:
  *
  *  - Voter sets: all nodes agree on the committed voter sets, and consecutive sets differ by one voter, so that their
  *    majorities overlap. A leader has at most one uncommitted voter set.
@@ -13,7 +13,6 @@ import { voterName } from '../cluster/voters.ts';
 import { Violation } from '../violation.ts';
 
 type Core = NonNullable<ReturnType<RaftNode['inspect']>>;
-type VoterSet = Core['log']['voters'];
 
 interface Committed {
   /** The metadata log offset at which this voter set took effect. */
@@ -36,7 +35,6 @@ export class VoterWatch {
    * it is superseded.
    */
   onUp(node: SimNode): void {
-    if (this.#cluster.settings.quorum === 'static') return;
     node.node?.raft.subscribe({
       onCommitted: () => this.#checkNode(node),
       onSnapshot: () => undefined,
@@ -45,8 +43,7 @@ export class VoterWatch {
   }
 
   poll(): void {
-    if (this.#cluster.settings.quorum === 'static') return;
-    for (const node of this.#cluster.nodes) this.#checkNode(node);
+    for (const node of this.#cluster.allNodes) this.#checkNode(node);
   }
 
   #checkNode(node: SimNode): void {
@@ -108,32 +105,23 @@ export class VoterWatch {
     // previous voter set.
     if (highWatermark <= voterSets.latest.offset) return;
     const voters = voterSets.latest.value;
-    const lacking = this.#lacking(voters, highWatermark);
-    if (lacking.length <= voters.size - voters.majority) {
-      const inspected = voters.voters.filter((voter) => this.#logOf(voter) !== undefined);
-      if (inspected.length - lacking.length < voters.majority) this.#cluster.exempt('commit by an uninspected voter');
-      return;
-    }
+    const running = voters.voters.flatMap(({ id, directoryId }) => {
+      const member = this.#cluster.allNodes.find((one) => one.id === id);
+      const log = member?.node?.raft.inspect()?.log;
+      if (member === undefined || log === undefined) return [];
+      if (voters.isDirectoryKnown(id) && member.directoryId !== directoryId) return [];
+      return { member, syncedOffset: log.syncedOffset };
+    });
+    const behind = running.filter(({ syncedOffset }) => syncedOffset < highWatermark);
+    if (running.length - behind.length >= voters.majority) return;
+    // A voter that is down or has a new disk cannot be inspected, and is assumed to have synced the offset.
+    const lacking = behind
+      .filter(({ member }) => voters.isDirectoryKnown(member.id) || !member.isFreshVoter)
+      .map(({ member, syncedOffset }) => `${member.id} has synced up to ${syncedOffset}`);
+    if (lacking.length <= voters.size - voters.majority) return this.#cluster.exempt('commit by an uninspected voter');
     const reported = `node ${node.id} has high watermark ${highWatermark}`;
     const detail = `${reported}, but among ${voters.size} voters, ${lacking.join(', ')}`;
     this.#cluster.fail(new Violation('committed by a majority', detail));
-  }
-
-  /**
-   * Describes the running voters that have not synced their log up to the high watermark. Voters that are down cannot
-   * be inspected and are assumed to have synced it.
-   */
-  #lacking(voters: VoterSet, highWatermark: number): string[] {
-    return voters.voters.flatMap(({ id, directoryId }) => {
-      const log = this.#logOf({ id, directoryId });
-      if (log === undefined || log.syncedOffset >= highWatermark) return [];
-      return [`${id} has synced up to ${log.syncedOffset}`];
-    });
-  }
-
-  #logOf({ id, directoryId }: Pick<SimNode, 'id' | 'directoryId'>): Core['log'] | undefined {
-    const member = this.#cluster.nodes.find((node) => node.id === id && node.directoryId === directoryId);
-    return member?.node?.raft.inspect()?.log;
   }
 
   #fail(message: string): void {

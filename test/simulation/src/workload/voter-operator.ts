@@ -39,7 +39,7 @@ export class VoterOperator {
     if (this.#isFixed) return await this.#raise();
     const voters = await this.#voters();
     if (voters === undefined) return;
-    const wanted = this.#cluster.nodes.filter(({ isVoter }) => isVoter);
+    const wanted = this.#cluster.allNodes.filter(({ isVoter }) => isVoter);
     const stale = voters.find(({ id, directoryId }) =>
       wanted.some((n) => n.id === id && n.directoryId !== directoryId),
     );
