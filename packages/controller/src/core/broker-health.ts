@@ -122,6 +122,14 @@ export class BrokerHealth {
     return this.#witnessesAmong(peers, now).length > peers.length / 2;
   }
 
+  /** Returns the IDs of those `brokers` that find themselves slow although their event loop is not busy. */
+  withSlowDisks(brokers: readonly BrokerImage[], now: Millis): number[] {
+    return brokers
+      .flatMap((broker) => this.#reportOf(broker, now) ?? [])
+      .filter(({ brokerId, slowBrokers, eventLoopBusy }) => slowBrokers.includes(brokerId) && !eventLoopBusy)
+      .map(({ brokerId }) => brokerId);
+  }
+
   /** Restarts the hold time of a broker that is not active. */
   onInactive(brokerId: number): void {
     this.#healthySince.delete(brokerId);
@@ -203,8 +211,9 @@ export class BrokerHealth {
   }
 
   /**
-   * Updates a demoted broker's hold time and returns the state of its recovery. Only the `active` brokers outside its
-   * failure domains can confirm it. As for a demotion, the doubt of one domain does not count, unless no other confirms.
+   * Updates a demoted broker's hold time and returns the state of its recovery. Only the `active` brokers outside
+   * its failure domains can confirm it. As for a demotion, the doubt of one domain does not count, unless it
+   * is the only one.
    */
   checkRecovery(broker: BrokerImage, active: readonly BrokerImage[], topology: Topology, now: Millis): Recovery {
     const { id } = broker;

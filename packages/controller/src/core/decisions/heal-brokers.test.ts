@@ -394,6 +394,7 @@ describe('failure domains', () => {
 
   it.each<[string, string, Heartbeats]>([
     ['all disks are stalled', 'abcabc', Object.fromEntries([1, 2, 3, 4, 5, 6].map((id) => [id, stalledDisk(id)]))],
+    ['all disks in use are stalled', 'abcabcabc', { 1: stalledDisk(1), 2: stalledDisk(2), 3: stalledDisk(3) }],
     ['two racks are slow', 'abcabc', from([1, 2, 3, 4, 5, 6], accusing([1, 2, 4, 5]))],
     ['only one rack accuses a broker', 'abcabc', from([2, 5], accusing([1]))],
     [
@@ -452,7 +453,7 @@ describe('failure domains', () => {
     { nodeId: 11, slowBrokers: [3, 6], isUnhealed: false },
   ])('makes the controller suspect itself if its rack alone stays slow: %j', ({ nodeId, slowBrokers, isUnhealed }) => {
     const cluster = sixBrokers({ 'node.id': nodeId, 'broker.rack': 'a' });
-    cluster.run(11, { 2: reporting({ slowBrokers }) });
+    cluster.run(11, { 2: reporting({ slowBrokers }), 4: reporting({ slowBrokers: [4] }) });
     expect(isOwnBrokerUnhealed(cluster.context, nodeId)).toBe(isUnhealed);
   });
 });

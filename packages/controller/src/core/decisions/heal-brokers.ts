@@ -71,8 +71,10 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
  */
 export function isOwnBrokerUnhealed(context: DecisionContext, nodeId: number): boolean {
   const { image, sessions, now } = context;
-  const peers = [...image.cluster.aliveBrokers()].filter((broker) => broker.id !== nodeId && !isDemoted(broker));
-  const domains = topologyOf(context).commonDomains([nodeId]);
+  const topology = topologyOf(context);
+  const trusted = [...image.cluster.aliveBrokers()].filter((broker) => !isDemoted(broker));
+  const peers = topology.independentOf(nodeId, trusted);
+  const domains = topology.commonDomains([nodeId]);
   return domains.some((domain) => sessions.health.keepsDelaying(domain, peers, now));
 }
 
@@ -84,9 +86,12 @@ interface Faulty {
 /** `trusted` are the active brokers whose reports count. */
 function findFaulty(context: DecisionContext, trusted: readonly BrokerImage[]): Faulty | undefined {
   const { health } = context.sessions;
+  const topology = topologyOf(context);
   const suspects = health.suspects();
   for (const broker of trusted.filter((one) => suspects.has(one.id) && !isDemoted(one))) {
-    for (const peers of topologyOf(context).peerGroups(broker.id, trusted)) {
+    for (const peers of topology.peerGroups(broker.id, trusted)) {
+      // Idle brokers look healthy, and can be a majority although the disks are slow everywhere.
+      if (!topology.canFailTogether(health.withSlowDisks(peers, context.now))) continue;
       const demotion = health.faultOf(broker, peers, (ids) => areEnoughAccusers(context, broker.id, ids), context.now);
       if (demotion !== Demotion.NONE) return { broker, demotion };
     }
