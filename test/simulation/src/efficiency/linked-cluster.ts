@@ -1,8 +1,7 @@
 /** A fixture for efficiency tests: nodes and clients with default settings, on links with delay and a limited rate. */
 import { Kafka, type KafkaOptions } from '@tidelog/client';
-import { SeededRandom, silentLogger, sleep, type Millis, type World } from '@tidelog/base';
-import { expect } from 'vitest';
-import { pickSettings, withoutOptionalFeatures } from '../cluster/settings.ts';
+import { assert, SeededRandom, silentLogger, sleep, type Millis, type World } from '@tidelog/base';
+import { pickSettings, withoutOptionalFeatures, type ClusterSettings } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';
 import { createOwner } from '../scheduler.ts';
 import type { Link } from '../world/sim-link.ts';
@@ -21,10 +20,10 @@ export class LinkedCluster {
   readonly #owner = createOwner(100);
 
   /** Starts the brokers, whose hosts are `n1`, `n2` and so on. */
-  constructor(brokers: number, overrides: Record<string, string> = {}, { racks = 0 } = {}) {
+  constructor(brokers: number, overrides: Record<string, string> = {}, layout: Partial<ClusterSettings> = {}) {
     const random = this.#random;
     const replication = { brokers, replicationFactor: brokers, minInsyncReplicas: Math.min(brokers, 2) };
-    const picked = { ...pickSettings(random), ...withoutOptionalFeatures, flushBeforeAck: false, racks };
+    const picked = { ...pickSettings(random), ...withoutOptionalFeatures, flushBeforeAck: false, ...layout };
     this.sim = new SimCluster({ random, settings: { ...picked, ...replication, overrides }, onLine: () => undefined });
     for (const node of this.sim.allNodes) node.start();
   }
@@ -62,7 +61,8 @@ export class LinkedCluster {
     const result = this.sleep(0).then(program);
     void Promise.allSettled([result]).then(() => (hasEnded = true));
     await this.sim.runUntil(() => hasEnded, timeoutMs);
-    expect({ violation: this.sim.violation, hasEnded }).toEqual({ hasEnded: true });
+    if (this.sim.violation !== undefined) throw this.sim.violation;
+    assert(hasEnded, `the program did not end within ${timeoutMs} virtual ms`);
     return await result;
   }
 

@@ -60,6 +60,7 @@ export class Link {
   #bottleneck: Bottleneck | undefined;
   #busyUntil: Millis = 0;
   #sentBytes = 0;
+  #requests = 0;
 
   constructor(random: Random) {
     this.#random = random;
@@ -76,6 +77,15 @@ export class Link {
   /** The payload of all segments so far, including those that are still in transit. */
   get sentBytes(): number {
     return this.#sentBytes;
+  }
+
+  /** The number of requests so far. Requests that share a write count as one. */
+  get requests(): number {
+    return this.#requests;
+  }
+
+  countRequest(): void {
+    this.#requests++;
   }
 
   limit(bottleneck: Bottleneck): void {

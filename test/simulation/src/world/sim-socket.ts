@@ -168,8 +168,10 @@ export class SimSocket implements Socket {
   write(pieces: readonly Uint8Array[]): void {
     if (this.#closed || this.#ending) return;
     // A client's write starts with a request. The other requests of the same write count as the same API.
-    if (this.isDialed && pieces.length > 0)
+    if (this.isDialed && pieces.length > 0) {
       this.flow.apiKey = Buffer.concat(pieces, apiKeyAt + 2).readInt16BE(apiKeyAt);
+      this.#options.links.forth.countRequest();
+    }
     this.out.write(pieces);
     this.#endWhenSent();
   }
