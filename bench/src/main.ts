@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFlags, repositoryRoot } from '@tidelog/harness';
 import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
+import { clusterSize } from './benchmarks/cluster-size.ts';
 import { failover } from './benchmarks/failover.ts';
 import { growth } from './benchmarks/growth.ts';
 import { keyed, light, memory, warmUpNewClusters } from './benchmarks/latency.ts';
@@ -33,6 +34,7 @@ const standalone = [
   queues,
   failover,
   clusterScale,
+  clusterSize,
   tieredStorage,
   growth,
   soak,
