@@ -25,7 +25,7 @@ export interface PartialFault {
 }
 
 /** Runs a command in the node's network namespace. */
-function runInside({ node, links }: Target, command: string, input = ''): void {
+export function runInside({ node, links }: Target, command: string, input = ''): void {
   const [program = '', ...args] = [...links.launcherOf(node.nodeId), ...command.split(' ')];
   execFileSync(program, args, { input });
 }
@@ -39,7 +39,7 @@ interface FirewallRules {
 }
 
 /** Drops the matching packets, silently by default. */
-function drop(rules: FirewallRules, verdict = 'drop'): PartialFault {
+export function drop(rules: FirewallRules, verdict = 'drop'): PartialFault {
   return {
     inject(target) {
       const interfaces = target.links.peerInterfacesOf(target.node.nodeId).slice(0, rules.peers);
