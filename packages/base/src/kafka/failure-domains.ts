@@ -18,7 +18,9 @@ export function failureDomains(nodes: readonly Located[]): Map<number, string[]>
 
 /** Returns the rack of the brokers on this host, if they have only one. */
 export function rackOfHost(host: string, brokers: readonly Located[]): string | null {
-  const [rack = null, ...others] = new Set(brokers.filter(({ address }) => address.host === host).map((one) => one.rack));
+  const [rack = null, ...others] = new Set(
+    brokers.filter(({ address }) => address.host === host).map((one) => one.rack),
+  );
   return others.length === 0 ? rack : null;
 }
 

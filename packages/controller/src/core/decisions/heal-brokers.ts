@@ -66,8 +66,8 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
 }
 
 /**
- * Returns true if self-healing fails to work around the brokers in this controller's own failure domain. Their fault may
- * also keep the other brokers' accusations and ISR changes from reaching this controller.
+ * Returns true if self-healing fails to work around the brokers in this controller's own failure domain. Their fault
+ * may also keep the other brokers' accusations and ISR changes from reaching this controller.
  */
 export function isOwnBrokerUnhealed(context: DecisionContext, nodeId: number): boolean {
   const { image, sessions, now } = context;
