@@ -42,7 +42,8 @@ export class NamespaceLinks implements Links {
   }
 
   launcherOf(nodeId: number): readonly string[] {
-    return ['ip', 'netns', 'exec', this.#namespaceOf(nodeId)];
+    // `ip netns exec` also copies the mounts, so the node would keep the volumes of other nodes mounted.
+    return ['nsenter', `--net=/var/run/netns/${this.#namespaceOf(nodeId)}`];
   }
 
   addressOf(nodeId: number): Required<NodeAddress> {
