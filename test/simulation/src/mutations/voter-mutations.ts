@@ -77,8 +77,8 @@ const leaderCommitsAlone: Mutation = {
       return () => undefined;
     },
   }),
-  faults: faultsNamed('topic recreation', 'slow and lossy link'),
-  faultMs: 5000,
+  faults: faultsNamed('topic recreation', 'controller pause'),
+  faultMs: 15_000,
   settings: (settings) => ({ ...settings, brokers: 3, dedicatedControllers: true }),
 };
 

@@ -35,6 +35,7 @@ export class VoterWatch {
    * it is superseded.
    */
   onUp(node: SimNode): void {
+    if (this.#cluster.settings.quorum === 'static') return;
     node.node?.raft.subscribe({
       onCommitted: () => this.#checkNode(node),
       onSnapshot: () => undefined,
