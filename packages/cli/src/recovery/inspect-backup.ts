@@ -21,6 +21,8 @@ export interface VerifyFlags extends BucketFlags, CheckpointFlags {
 
 export async function showHistory(flags: BucketFlags): Promise<void> {
   const history = await readBucket(flags, async (bucket) => {
+    using progress = new PhaseProgress();
+    progress.begin('Reading the checkpoints');
     const found = await readHistory(bucket);
     return found.periods.length === 0 ? undefined : found;
   });
@@ -45,6 +47,7 @@ export async function verify(flags: VerifyFlags): Promise<void> {
   const { at, newest: acceptsPartial, quick } = flags;
   const verification = await readBucket(flags, async (bucket) => {
     using progress = new PhaseProgress();
+    progress.begin('Reading the checkpoints');
     const onProgress = (done: number, total: number): void => progress.report('Checking the backup', done, total);
     return await verifyBackup(bucket, { at, acceptsPartial, checksums: quick !== true, onProgress });
   });

@@ -25,6 +25,7 @@ export interface RestoreFlags extends CheckpointFlags {
 export async function restore(flags: RestoreFlags): Promise<void> {
   const config = readConfig(flags.config, flags.override);
   using progress = new PhaseProgress();
+  progress.begin('Reading the checkpoints');
   const report = await restoreCluster({
     world: createNodeWorld(),
     logger: progress.logger,

@@ -11,6 +11,7 @@ const lineIntervalMs = 2000;
 export class PhaseProgress implements Disposable {
   readonly #status = new StatusLine();
   #shownAt = performance.now();
+  #ticker: NodeJS.Timeout | undefined;
 
   /** Prints warnings and errors between the progress lines. */
   readonly logger: Logger = {
@@ -20,7 +21,18 @@ export class PhaseProgress implements Disposable {
     error: (_: LogFields, message: string) => this.#status.printAbove(`Error: ${message}`),
   };
 
+  /** Shows the elapsed time of a phase whose size is unknown, until the next report. */
+  begin(title: string): void {
+    const startedAt = performance.now();
+    this.#ticker = setInterval(() => {
+      const text = `${title}: ${Math.round((performance.now() - startedAt) / 1000)} s`;
+      if (process.stderr.isTTY) this.#status.show(text);
+      else this.#status.printAbove(text);
+    }, lineIntervalMs);
+  }
+
   report(title: string, done: number, total: number): void {
+    clearInterval(this.#ticker);
     const isDone = done >= total;
     const { isTTY } = process.stderr;
     if (!isDone && performance.now() - this.#shownAt < (isTTY ? redrawMs : lineIntervalMs)) return;
@@ -32,6 +44,7 @@ export class PhaseProgress implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    clearInterval(this.#ticker);
     this.#status.clear();
   }
 }

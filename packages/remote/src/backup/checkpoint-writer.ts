@@ -19,7 +19,15 @@ import {
   type Setting,
 } from '../format/checkpoint.ts';
 import { hasBothCopies, putWithCopy, readFault } from '../format/copies.ts';
-import { checkpointKey, copyKey, metadataKey, parseCheckpointKey, partitionId } from '../format/keys.ts';
+import {
+  checkpointKey,
+  copyKey,
+  keyBefore,
+  metadataKey,
+  parseCheckpointKey,
+  partitionId,
+  type CheckpointName,
+} from '../format/keys.ts';
 import { encodeMetadataObject } from '../format/metadata-object.ts';
 import { Stamps } from '../format/stamp.ts';
 import { BackupConflictError, createBackupTask } from './backup-context.ts';
@@ -149,9 +157,11 @@ export class CheckpointWriter {
     const progress = controller.image.remoteCheckpoint ?? noProgress;
     const named = parseCheckpointKey(progress.key);
     const inherited = named?.generation;
-    const own = (await listCheckpoints(bucket))
-      .filter((one) => one.generation === generation || (one.generation === inherited && one.key <= progress.key))
-      .reverse();
+    const listOwn = async (after?: string): Promise<CheckpointName[]> =>
+      (await listCheckpoints(bucket, after))
+        .filter((one) => one.generation === generation || (one.generation === inherited && one.key <= progress.key))
+        .reverse();
+    const own = await listOwn(keyBefore(progress.key));
     // The metadata lacks the time of a repeated checkpoint.
     const repeated = own[0]?.isConsistent && own[0].sequence === progress.sequence && { consistentAt: own[0].time };
     // The commit proves that no successor had written checkpoints when they were listed.
@@ -166,10 +176,14 @@ export class CheckpointWriter {
     }
     // The listing lacks the named checkpoint if only its copy is stored.
     const names = named === undefined || (own[0]?.key ?? '') >= named.key ? own : [named, ...own];
-    const base = await readFirstCheckpoint(bucket, names, this.#scheduler);
+    let base = await readFirstCheckpoint(bucket, names, this.#scheduler);
     // The predecessor's upload could otherwise arrive after the garbage collector has deleted the checkpoint's objects.
-    if (base?.generation === generation && !own.some(({ key }) => key === base.key))
+    if (base?.generation === generation && !own.map(({ key }) => key).includes(base.key))
       await bucket.put(base.key, await encodeCheckpoint(base, this.#scheduler));
+    if (base === undefined && named !== undefined) {
+      const earlier = (await listOwn()).filter(({ key }) => key < named.key);
+      base = await readFirstCheckpoint(bucket, earlier, this.#scheduler);
+    }
     // If `base` stands in for a lost origin, its entries can have fewer records than the restore has promised.
     const { remoteTopics } = controller.image;
     const entries = new Map(

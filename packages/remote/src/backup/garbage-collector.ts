@@ -34,6 +34,7 @@ export class GarbageCollector {
   readonly #deleted: Counter;
   #collectedAt: Millis = -Infinity;
   #restorableFrom: Millis | undefined;
+  #historyStartKey: string | undefined;
 
   constructor(context: ControllerContext) {
     const { metrics, settings } = context;
@@ -53,6 +54,11 @@ export class GarbageCollector {
   /** The time of the oldest consistent checkpoint in the history. Only the active controller knows it. */
   get restorableFrom(): Millis | undefined {
     return this.#restorableFrom;
+  }
+
+  /** No checkpoint before this key is in the history. Undefined until this node's first pass has listed them. */
+  get historyStartKey(): string | undefined {
+    return this.#historyStartKey;
   }
 
   stop(): void {
@@ -88,6 +94,7 @@ export class GarbageCollector {
     const historyMs = settings.current['remote.history.ms'] + settings.current['remote.gc.delay.ms'];
     const expired = checkpointsUpToHorizon(all, historyMs, settings.current['remote.tail.interval.ms']).reverse();
     this.#restorableFrom = [...expired, ...all].find(({ isConsistent }) => isConsistent)?.time;
+    this.#historyStartKey = (expired.find(({ isConsistent }) => isConsistent) ?? all[0])?.key;
     const newest = all.at(-1);
     // Otherwise another cluster, or another copy of this one, has written the newest checkpoint.
     if (newest === undefined || newest.generation !== this.#generation) return;

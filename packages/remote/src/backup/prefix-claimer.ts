@@ -14,7 +14,7 @@ import { BackupConflictError, createBackupTask } from './backup-context.ts';
 import { nextGeneration, tryClaim } from './claims.ts';
 import { isSameOwner, ownershipOf, rivalsOf, type PrefixListing } from './core/ownership.ts';
 import type { ControllerContext } from './prefix-ownership.ts';
-import { isBackupLive, listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
+import { isBackupLive, listRecentCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 
 export class PrefixClaimer {
   readonly #context: ControllerContext;
@@ -53,11 +53,11 @@ export class PrefixClaimer {
     await ownership.check();
     if (ownership.generation !== undefined) return ownership.generation;
     if (owner === undefined || ownership.status.state === 'checking') return ownership.status.message;
-    const all = await listCheckpoints(bucket);
+    const recent = await listRecentCheckpoints(bucket, remoteCheckpoint?.key);
     // The garbage collector of the new owner would delete the other cluster's objects.
-    if (ownership.isRecognized !== true && all.length > 0)
+    if (ownership.isRecognized !== true && recent.length > 0)
       return 'remote.storage.url has the backup of an unrelated cluster. Correct the URL, or use an empty prefix';
-    const generation = await nextGeneration(bucket, Math.max(owner.generation, all.at(-1)?.generation ?? 0));
+    const generation = await nextGeneration(bucket, Math.max(owner.generation, recent.at(-1)?.generation ?? 0));
     const last = parseCheckpointKey(remoteCheckpoint?.key ?? '');
     if (!isForced && (last && (await readFirstCheckpoint(bucket, [last]))) === undefined) {
       return (
@@ -65,7 +65,7 @@ export class PrefixClaimer {
         'the URL, restore again from a newer checkpoint, or use --force'
       );
     }
-    if (!isForced && (await isBackupLive(world, bucket))) {
+    if (!isForced && (await isBackupLive(world, bucket, recent))) {
       return 'another cluster is still writing to remote.storage.url. Stop it, or use --force to end its backup';
     }
     const next = { generation, ownerId: randomUuid(world.random), state: RemoteOwnerState.OWNER };
@@ -116,7 +116,8 @@ export class PrefixClaimer {
   async #examineConflict(image: MetadataImage, { owner, claims, hasLaterCheckpoint }: PrefixListing): Promise<void> {
     const { world, bucket, clusterId, ownership } = this.#context;
     if (owner !== undefined && (hasLaterCheckpoint || rivalsOf(owner, claims).length > 0)) return;
-    const newest = await readFirstCheckpoint(bucket, (await listCheckpoints(bucket)).reverse());
+    const recent = await listRecentCheckpoints(bucket, image.remoteCheckpoint?.key);
+    const newest = await readFirstCheckpoint(bucket, recent.reverse());
     const stored = newest && (await readMetadataObject(bucket, newest.imageKey).catch(objectFault));
     if (stored === undefined || stored instanceof BucketError) return;
     if (owner !== undefined) {

@@ -16,7 +16,7 @@ import {
   type OwnershipStatus,
   type PrefixListing,
 } from './core/ownership.ts';
-import { listCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
+import { listRecentCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 
 /** The time between two checks, in units of remote.tail.interval.ms. */
 const intervalsPerCheck = 6;
@@ -121,9 +121,9 @@ export class PrefixOwnership {
     const { remoteOwner: owner, remoteCheckpoint, topics } = image;
     if (owner === undefined || (owner.generation === 1 && owner.state === RemoteOwnerState.CLAIMING)) return undefined;
     if (claims.some(({ ownerId }) => ownerId === owner.ownerId)) return true;
-    const all = await listCheckpoints(bucket);
-    if (all.some(({ key }) => key === remoteCheckpoint?.key)) return true;
-    const newest = await readFirstCheckpoint(bucket, all.reverse(), Scheduler.of(world)).catch(readFault);
+    const recent = await listRecentCheckpoints(bucket, remoteCheckpoint?.key);
+    if (recent.some(({ key }) => key === remoteCheckpoint?.key)) return true;
+    const newest = await readFirstCheckpoint(bucket, recent.reverse(), Scheduler.of(world)).catch(readFault);
     if (newest === undefined || newest instanceof BucketError) return false;
     return newest.partitions.values().some(({ topicId }) => topics.getById(topicId) !== undefined);
   }

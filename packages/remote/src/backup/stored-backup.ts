@@ -17,6 +17,7 @@ import { bucketError, objectFault } from '../format/copies.ts';
 import {
   areConsecutive,
   checkpointsPrefix,
+  keyBefore,
   parseCheckpointKey,
   parseKey,
   partitionId,
@@ -38,6 +39,8 @@ export interface CheckpointChoice {
   readonly at?: Millis | undefined;
   /** Also considers checkpoints that are not consistent. */
   readonly acceptsPartial?: boolean | undefined;
+  /** The checkpoints to choose from, if the caller has already listed them. */
+  readonly among?: readonly CheckpointName[] | undefined;
 }
 
 export interface StoredBackup extends MetadataObject {
@@ -76,7 +79,10 @@ export function findOmittedTopic({ checkpoint, image }: StoredBackup, topic: Top
   return { key, problem: `the object was unreadable, so the chosen checkpoint lacks all records of ${topic.name}` };
 }
 
-/** Returns the checkpoints after the key `after`, or all of them, oldest first. */
+/**
+ * Returns the checkpoints after the key `after`, or all of them, oldest first. In a versioned bucket, listing all of
+ * them can take minutes, because the store first skips a delete marker for every checkpoint that has ever expired.
+ */
 export async function listCheckpoints(bucket: Bucket, after?: string): Promise<CheckpointName[]> {
   const objects = await Array.fromAsync(listAll(bucket, checkpointsPrefix, after));
   return objects.flatMap(({ key }) => {
@@ -88,9 +94,15 @@ export async function listCheckpoints(bucket: Bucket, after?: string): Promise<C
   });
 }
 
+/** Returns the checkpoint `key` and the later ones. If there are none, it returns all checkpoints. */
+export async function listRecentCheckpoints(bucket: Bucket, key = ''): Promise<CheckpointName[]> {
+  const recent = key === '' ? [] : await listCheckpoints(bucket, keyBefore(key));
+  return recent.length > 0 ? recent : listCheckpoints(bucket);
+}
+
 /** Like `listCheckpoints`, but throws NoCheckpointError if the prefix has data and no checkpoint. */
-async function listBackup(bucket: Bucket): Promise<CheckpointName[]> {
-  const all = await listCheckpoints(bucket);
+async function listBackup(bucket: Bucket, listed?: readonly CheckpointName[]): Promise<readonly CheckpointName[]> {
+  const all = listed ?? (await listCheckpoints(bucket));
   if (all.length > 0) return all;
   const other = (await bucket.list('')).objects.find(({ key }) => parseKey(key)?.kind !== 'generation');
   if (other === undefined) return [];
@@ -125,7 +137,7 @@ export async function readBackup(
   scheduler?: Scheduler,
 ): Promise<StoredBackup | undefined> {
   const { at = Infinity, acceptsPartial = false } = choice;
-  const all = await listBackup(bucket);
+  const all = await listBackup(bucket, choice.among);
   const newest = all.at(-1);
   if (newest === undefined) return undefined;
   // The exact time of a checkpoint selects it, so that a time from a command's output can be used. Later
@@ -205,16 +217,21 @@ export function choiceRequired(consistentTime: Millis, partialTime: Millis): NoC
 /**
  * Returns true if a cluster is still writing checkpoints. It waits until that cluster's next round has timed out, and
  * for two of its intervals even if the newest checkpoint seems old, because that cluster's clock may be behind.
+ * `listed` ends with the newest checkpoint.
  */
-export async function isBackupLive(world: Pick<World, 'clock' | 'timers'>, bucket: Bucket): Promise<boolean> {
-  const all = (await listCheckpoints(bucket)).reverse();
+export async function isBackupLive(
+  world: Pick<World, 'clock' | 'timers'>,
+  bucket: Bucket,
+  listed: readonly CheckpointName[],
+): Promise<boolean> {
+  const all = listed.toReversed();
   const newest = await readFirstCheckpoint(bucket, all);
   if (newest === undefined) return false;
   const { intervalMs, isConsistent, time, elapsedMs = 0 } = newest;
   const roundMs = stepTimeoutMs + reportTimeoutMs(intervalMs);
   // A round that takes longer than the interval delays the next one. Only the previous round's period includes the
   // upload of a checkpoint.
-  const periodMs = isConsistent ? Math.min(time - (all[1]?.time ?? time), roundMs) : Infinity;
+  const periodMs = isConsistent ? Math.min(time - (all[1]?.time ?? -Infinity), roundMs) : Infinity;
   const dueInMs = time + Math.max(intervalMs, elapsedMs, periodMs) + roundMs - world.clock.wall();
   const quietMs = Math.max(2 * intervalMs + 1000, Math.min(dueInMs, intervalMs + roundMs));
   const deadline = world.clock.monotonic() + quietMs;

@@ -77,3 +77,17 @@ test('a download does not time out while an older one takes the whole link', asy
   await secondsOf(world, downloads);
   await expect(Promise.all(downloads)).resolves.toHaveLength(3);
 });
+
+test('a listing that skips delete markers for ten minutes completes', async () => {
+  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  store.intercept = ({ key }) => (key === 'tails/' ? sleep(world, 600_000) : undefined);
+  const listing = new ReliableBucket(store, world).list('tails/');
+  await secondsOf(world, [listing]);
+  await expect(listing).resolves.toEqual({ objects: [], hasMore: false });
+});
+
+test('a listing fails within a minute if the store responds to nothing', async () => {
+  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  store.intercept = () => new Promise(() => undefined);
+  expect(await secondsOf(world, [new ReliableBucket(store, world).list('tails/')])).toBeLessThan(60);
+});

@@ -24,6 +24,7 @@ import {
   type World,
 } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
+import { generationsPrefix } from '../format/keys.ts';
 import { CopyQuota } from './copy-quota.ts';
 import { kindOf, PartialFailures, type BucketFailure, type BucketRequest } from './partial-failures.ts';
 import { UploadTimeouts } from './upload-timeouts.ts';
@@ -57,6 +58,8 @@ const minReloadIntervalMs: Millis = 1000;
 const maxFactorOfFastLink = 2;
 /** The part of a streamed body that may still be in socket buffers when its source ends. */
 const maxBufferedBytes = 8 * 1024 * 1024;
+/** By default, the attempts of a listing that skips delete markers get 5 seconds, 80 seconds and 21 minutes. */
+const scanTimeoutGrowth = 16;
 
 interface Request {
   readonly signal: AbortSignal;
@@ -179,8 +182,13 @@ export class ReliableBucket implements Bucket {
     for (;;) {
       try {
         // A hung request is replaced soon, but a store that is only slow gets more time with each attempt.
-        const factor = 2 ** count('timeout');
-        const result = await (call.body ? this.#attemptUpload(call, call.body, factor) : this.#attempt(call, factor));
+        const timeouts = count('timeout');
+        const factor = 2 ** timeouts;
+        const isScan = timeouts > 0 && (await this.#isSkippingMarkers(call));
+        const minTimeoutMs = isScan ? scanTimeoutGrowth ** timeouts * this.#timeouts.timeoutMs(1, 0) : 0;
+        const result = await (call.body
+          ? this.#attemptUpload(call, call.body, factor)
+          : this.#attempt(call, factor, minTimeoutMs));
         this.#failure = undefined;
         this.#partialFailures.onSucceeded(call);
         return result;
@@ -196,6 +204,17 @@ export class ReliableBucket implements Bucket {
       }
       await sleep(this.#world, backoffMs(failures.length, backoff, this.#world.random));
     }
+  }
+
+  /**
+   * Explains a timeout. A versioned store can be silent for minutes while a listing skips delete markers. Unlike in an
+   * outage, it still lists the claims, which have almost no markers.
+   */
+  async #isSkippingMarkers({ operation, key, signal }: Call<unknown>): Promise<boolean> {
+    if (operation !== 'list' || key === generationsPrefix) return false;
+    const send = (request: Request): Promise<ObjectPage> => this.#bucket.list(generationsPrefix, optionsOf(request));
+    const [claims] = await Promise.allSettled([this.#attempt({ operation, key: generationsPrefix, signal, send }, 1)]);
+    return claims.status === 'fulfilled';
   }
 
   #isCanceled({ signal }: Call<unknown>): boolean {
@@ -231,7 +250,7 @@ export class ReliableBucket implements Bucket {
     return this.#inFlight.values().find((one) => one === request || one.receivedAt > since) !== request;
   }
 
-  async #attempt<T>(call: Call<T>, timeoutFactor: number): Promise<T> {
+  async #attempt<T>(call: Call<T>, timeoutFactor: number, minTimeoutMs: Millis = 0): Promise<T> {
     const { operation, key, signal, deadline, send } = call;
     const canceled = (): BucketError =>
       new BucketError('unavailable', key, this.#isClosed ? 'the node is shutting down' : 'the request was canceled');
@@ -245,7 +264,7 @@ export class ReliableBucket implements Bucket {
     const cancel = (): void => abort(canceled());
     const request: InFlight = { cancel, receivedAt: -Infinity };
     const arm = (bytes: number): Timer => {
-      const timeoutMs = this.#timeouts.timeoutMs(timeoutFactor, bytes);
+      const timeoutMs = Math.max(minTimeoutMs, this.#timeouts.timeoutMs(timeoutFactor, bytes));
       return this.#world.timers.after(timeoutMs, () => {
         if (this.#isStarved(request, timeoutMs)) extend(0);
         else abort(new NoResponseError('timeout', key, `the object store did not respond within ${timeoutMs} ms`));

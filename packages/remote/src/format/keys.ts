@@ -105,6 +105,11 @@ export function areConsecutive(previous: CheckpointName | undefined, next: Check
   return previous?.generation === next.generation && next.sequence <= previous.sequence + 1;
 }
 
+/** Returns the position after which a listing starts with `key`. */
+export function keyBefore(key: string): string {
+  return key.slice(0, -1);
+}
+
 export function copyKey(key: string): string {
   return key.replace(checkpointsPrefix, checkpointCopiesPrefix) + copySuffix;
 }

@@ -15,6 +15,8 @@ export interface BucketRequest {
   /** The object's key, or the prefix of a listing. */
   readonly key: string;
   readonly range?: ByteRange | undefined;
+  /** The key after which a listing starts. */
+  readonly after?: string;
 }
 
 export class MemoryBucket implements Bucket {
@@ -42,7 +44,7 @@ export class MemoryBucket implements Bucket {
   }
 
   async list(prefix: string, { after = '' }: ListOptions = {}): Promise<ObjectPage> {
-    await this.#begin({ operation: 'list', key: prefix });
+    await this.#begin({ operation: 'list', key: prefix, ...(after !== '' && { after }) });
     const all = [...this.objects]
       .filter(([key]) => key.startsWith(prefix) && key > after)
       .map(([key, bytes]) => ({ key, size: bytes.length }))

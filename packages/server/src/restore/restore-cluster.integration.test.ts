@@ -1,7 +1,7 @@
 import { OffsetRewind } from '@tidelog/coordinator';
 import { BucketError, must } from '@tidelog/base';
 import { batchesOf, ErrorCode } from '@tidelog/protocol';
-import { CheckpointDraft, isBackupLive, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
+import { CheckpointDraft, isBackupLive, listCheckpoints, MemoryBucket, parseKey, verifyBackup } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BackedUpCluster, clock, eventually, numbers, smallSegments } from '../testing/backed-up-cluster.ts';
 
@@ -224,7 +224,13 @@ test('a running cluster is detected even if its clock is ten minutes behind', as
   await running.backedUp();
   const ahead = { monotonic: () => clock.monotonic(), wall: () => clock.wall() + 600_000 };
   running.bucket.intercept = waitForCheckpoint(running);
-  expect(await isBackupLive({ clock: ahead, timers: clock.createTimers() }, running.bucket)).toBe(true);
+  expect(
+    await isBackupLive(
+      { clock: ahead, timers: clock.createTimers() },
+      running.bucket,
+      await listCheckpoints(running.bucket),
+    ),
+  ).toBe(true);
 });
 
 test('a promotion that is repeated during its check does not take its own cluster for another', async () => {

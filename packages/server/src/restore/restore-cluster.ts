@@ -19,6 +19,7 @@ import {
   type Damage,
   type StoredBackup,
   type Verification,
+  type CheckpointName,
 } from '@tidelog/remote';
 import { featuresOf } from '../features.ts';
 import { withOfflineLogs, type OfflineNode } from '../recovery/offline-storage.ts';
@@ -106,7 +107,7 @@ async function restoreFrom(
   const all = await listCheckpoints(bucket);
   const found = all.at(-1)?.generation ?? 0;
   if (found > (fromGeneration ?? found)) return { kind: 'alreadyRestored', generation: found };
-  const backup = await readBackup(bucket, options);
+  const backup = await readBackup(bucket, { ...options, among: all });
   if (backup === undefined) throw new StorageError(`${config.settings.current['remote.storage.url']} has no backup`);
   const { image, checkpoint } = backup;
   if (found < (fromGeneration ?? found))
@@ -117,7 +118,7 @@ async function restoreFrom(
   const unsafe = config.isBroker ? findUnsafeSetting(checkpoint.settings, config.settings) : undefined;
   if (unsafe !== undefined) throw new StorageError(unsafe);
   const next = await nextGeneration(bucket, found);
-  const checked = await checkRestorable(bucket, backup, options);
+  const checked = await checkRestorable(bucket, backup, all, options);
   const { partitions, lostObjects, topicsWithoutBackup: _, ...verification } = checked;
 
   const generation = promotes ? next : checkpoint.generation;
@@ -175,11 +176,16 @@ function brokersOf({ config, brokers }: RestoreOptions): readonly number[] {
   return ids;
 }
 
-async function checkRestorable(bucket: Bucket, backup: StoredBackup, options: RestoreOptions): Promise<Verification> {
+async function checkRestorable(
+  bucket: Bucket,
+  backup: StoredBackup,
+  all: readonly CheckpointName[],
+  options: RestoreOptions,
+): Promise<Verification> {
   checkTopicNames(options, backup.image);
   const { world, isForced, skipsCorrupt, onProgress } = options;
   const checkStopped = async (): Promise<void> => {
-    if (isForced === true || !(await isBackupLive(world, bucket))) return;
+    if (isForced === true || !(await isBackupLive(world, bucket, all))) return;
     throw new StorageError(
       'a running cluster is still writing to the bucket. Stop it, or use --force to restore a copy beside it',
     );

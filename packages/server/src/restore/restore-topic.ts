@@ -10,7 +10,7 @@ import {
   deletedTopics,
   findOmittedTopic,
   isTiered,
-  listCheckpoints,
+  listRecentCheckpoints,
   NoCheckpointError,
   readBackup,
   remoteTopicRecord,
@@ -28,6 +28,7 @@ export interface RestoreTopicDeps {
   readonly settings: Settings;
   readonly bucket: Bucket;
   readonly controller: Controller;
+  readonly collector: { readonly historyStartKey: string | undefined };
   readonly offsets: GroupOffsetReader;
 }
 
@@ -104,14 +105,14 @@ async function findBackup(deps: RestoreTopicDeps, request: Request): Promise<Sto
   const { world, bucket, settings } = deps;
   const scheduler = Scheduler.of(world);
   const deadline = world.clock.monotonic() + maxSearchMs;
-  const all = await listCheckpoints(bucket);
+  const all = await listRecentCheckpoints(bucket, deps.collector.historyStartKey);
   const skipped = new Map<string, Damage>();
   const at = request.at >= 0 ? request.at : await findLastBackupTime(deps, request.name, all, deadline, skipped);
-  const backup = await readBackup(bucket, { ...request, at }, scheduler);
+  const backup = await readBackup(bucket, { ...request, at, among: all }, scheduler);
   if (backup === undefined) throw new NoCheckpointError('remote.storage.url has no backup yet');
   if (!request.acceptsPartial && at !== undefined && backup.checkpoint.time !== at) {
     // The operator expects all records that the backup had at that time.
-    const latest = (await readBackup(bucket, { at, acceptsPartial: true }, scheduler)) ?? backup;
+    const latest = (await readBackup(bucket, { at, acceptsPartial: true, among: all }, scheduler)) ?? backup;
     if (contentOf(latest, request.name) !== contentOf(backup, request.name))
       throw choiceRequired(backup.checkpoint.time, latest.checkpoint.time);
   }
@@ -152,7 +153,6 @@ async function findLastBackupTime(
         '"tidelog remote history"',
     );
   }
-  // A checkpoint that was written during the search may be the first one without the topic.
   return all.at(-1)?.time;
 }
 
