@@ -105,13 +105,13 @@ groups:
           runbook_url: docs/operate/troubleshooting.md#disk-full
       - alert: TidelogClientsRejected
         expr: >-
-          group by (kafka_cluster) (cluster:tidelog_findings{job="tidelog",cause=~"advertised-listener|certificate-expired|descriptors-exhausted|limit-reached"} > 0)
+          group by (kafka_cluster) (cluster:tidelog_findings{job="tidelog",cause=~"advertised-listener|certificate-expired|descriptors-exhausted|identity-provider|limit-reached"} > 0)
           unless on (kafka_cluster) last_over_time(ALERTS{alertstate="firing",tidelog_scope="cluster"}[2m])
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: Clients cannot connect to a node, or a limit rejects their requests
-          description: Run "tidelog doctor", which names the address, the certificate or the limit.
+          description: Run "tidelog doctor", which names the address, the certificate, the identity provider or the limit.
           causes: *causes
           runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogClientsBlocked

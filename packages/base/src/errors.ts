@@ -2,6 +2,8 @@
 
 /** Returns the message of an error, or any other thrown value as a string. */
 export function errorMessage(thrown: unknown): string {
+  // Node.js reports a failed connection to a host with several addresses without a message.
+  if (thrown instanceof AggregateError && thrown.message === '') return thrown.errors.map(errorMessage).join(', ');
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 

@@ -13,7 +13,9 @@ export {
   removeBootstrapUsers,
   writeBootstrapUsers,
 } from './authentication/bootstrap-users.ts';
+export { IdentityProvider, ProviderUnavailableError } from './authentication/identity-provider.ts';
 export { NodeSasl } from './authentication/node-sasl.ts';
+export { tokenSourceOf } from './authentication/oauth-client.ts';
 export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';
 export { describeAclsResponse, rejectAclRequest, unknownFilter } from './authorizer/acl-requests.ts';
 export { authorizerSettingsOf, authorizerWarnings, type AuthorizerSettings } from './authorizer/authorizer-settings.ts';
@@ -35,6 +37,7 @@ export { mayHandleTokens, partsOf, principalOf, userType } from './authorizer/pr
 export { StandardAuthorizer } from './authorizer/standard-authorizer.ts';
 export { NodeSecurity } from './node-security.ts';
 export { ClientQuotas, type ClientQuotasOptions } from './quotas/client-quotas.ts';
+export { jaasWarnings, parseJaasConfig } from './sasl/core/jaas.ts';
 export { isSameSecret } from './secret-comparison.ts';
 export type { HttpEndpoint, SecurityConfig } from './security-config.ts';
 export { securityProtocolsOf, type SecurityProtocols } from './security-protocols.ts';

@@ -6,6 +6,7 @@ import { ConfigError, SettingsError, type ConfigTexts } from '@tidelog/config';
 import type { MetadataImage, MetadataLoader } from '@tidelog/metadata';
 import type { ConnectionSecurity, KafkaListenerOptions } from '@tidelog/net';
 import type { FirstImage } from './authentication/first-image.ts';
+import type { NodeOAuth } from './authentication/node-oauth.ts';
 import { NodeSasl } from './authentication/node-sasl.ts';
 import type { UserAuthenticator } from './authentication/user-authenticator.ts';
 import type { HttpEndpoint } from './security-config.ts';
@@ -79,6 +80,10 @@ export class NodeSecurity {
 
   http({ host, port }: HttpEndpoint, name: 'http' | 'admin' | 'registry'): HttpListener {
     return { host, port, tls: this.#tls.inbound(name) };
+  }
+
+  get oauth(): Pick<NodeOAuth, 'failures' | 'probe'> {
+    return this.#sasl.oauth;
   }
 
   expiringCertificates(): ExpiringCertificate[] {

@@ -81,5 +81,6 @@ const states: Readonly<Record<ProbeResult['kind'], string>> = {
   tlsFailed: 'TLS handshake failed',
   sasl: 'requires SASL',
   authenticationFailed: 'authentication failed',
+  noToken: 'no OAuth token',
   failed: 'not a Kafka broker',
 };

@@ -56,3 +56,15 @@ test('sasl.username and sasl.password are an alternative to sasl.jaas.config', (
   });
   expect(() => read(properties)).toThrow('set sasl.username and sasl.password');
 });
+
+test('an ignored JAAS option causes a warning without its value', () => {
+  const properties = {
+    'security.protocol': 'SASL_SSL',
+    'sasl.mechanism': 'OAUTHBEARER',
+    'sasl.oauthbearer.token.endpoint.url': 'file:///token',
+    'sasl.jaas.config': 'OAuthBearerLoginModule required extension_pool="a" oauth.client.secret="hush";',
+  };
+  expect(read(properties)).toMatchObject({
+    warnings: ['client.properties: ignoring unsupported JAAS option oauth.client.secret of OAUTHBEARER'],
+  });
+});

@@ -2,8 +2,10 @@
  * Parses `--command-config`, the client properties file that Kafka's tools accept. Properties that the CLI does not use
  * cause a warning.
  */
+import { readFile } from 'node:fs/promises';
+import { errorMessage } from '@tidelog/base';
 import type { SaslOptions } from '@tidelog/client';
-import { clientCredentials, parseJaasConfig } from '@tidelog/security/sasl';
+import { IdentityProvider, jaasWarnings, parseJaasConfig, tokenSourceOf } from '@tidelog/security';
 
 export interface ClientSettings {
   readonly bootstrapServers?: string;
@@ -46,6 +48,10 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
   if (wrongTime !== undefined) {
     throw new Error(`${file}: invalid ${wrongTime} "${properties.get(wrongTime)}": expected a number of milliseconds`);
   }
+  const jaas = protocol.startsWith('SASL_') ? jaasOptionsOf(properties.get('sasl.jaas.config'), file) : undefined;
+  const sasl = jaas && saslOf(properties, jaas, file);
+  const warnings = ignored.map((key) => `ignoring unsupported property ${key}`);
+  if (jaas && sasl) warnings.push(...jaasWarnings(jaas, sasl.mechanism, 'client'));
   const settings = {
     bootstrapServers: first(...keys.bootstrapServers),
     clientId: first(...keys.clientId),
@@ -53,10 +59,10 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
   };
   return {
     ...(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as ClientSettings),
-    ...(protocol.startsWith('SASL_') && { sasl: saslOf(properties, file) }),
+    ...(sasl && { sasl }),
     ...(first(...keys.registry) !== undefined && { registry: registryPropertiesOf(properties) }),
     usesTls: protocol.endsWith('SSL'),
-    warnings: ignored.map((key) => `${file}: ignoring unsupported property ${key}`),
+    warnings: warnings.map((warning) => `${file}: ${warning}`),
   };
 }
 
@@ -77,14 +83,17 @@ function registryPropertiesOf(properties: ReadonlyMap<string, string>): Registry
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** Reads the credentials from `sasl.jaas.config`, or from librdkafka's keys, whose values need no quoting. */
-function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
+function saslOf(
+  properties: ReadonlyMap<string, string>,
+  options: ReadonlyMap<string, string>,
+  file: string,
+): SaslOptions {
   const named = properties.get('sasl.mechanism') ?? 'GSSAPI';
-  if (named.toUpperCase() === 'OAUTHBEARER') return oauthOptionsOf(properties, file);
+  if (named.toUpperCase() === 'OAUTHBEARER') return oauthOptionsOf(properties, options, file);
   const mechanism = mechanisms.find((one) => one === named.toUpperCase());
   if (mechanism === undefined) {
     throw new Error(`${file}: unsupported sasl.mechanism ${named}: expected ${mechanisms.join(', ')} or OAUTHBEARER`);
   }
-  const options = jaasOptionsOf(properties.get('sasl.jaas.config') ?? 'PlainLoginModule required;', file);
   const username = options.get('username') ?? properties.get('sasl.username');
   const password = options.get('password') ?? properties.get('sasl.password');
   if (username !== undefined && password !== undefined) {
@@ -96,22 +105,21 @@ function saslOf(properties: ReadonlyMap<string, string>, file: string): SaslOpti
   );
 }
 
-/** Reads the OAuth client credentials from the `sasl.oauthbearer.*` properties or the older JAAS options. */
-function oauthOptionsOf(properties: ReadonlyMap<string, string>, file: string): SaslOptions {
-  const options = jaasOptionsOf(properties.get('sasl.jaas.config') ?? 'OAuthBearerLoginModule required;', file);
-  const prefix = 'sasl.oauthbearer';
-  const url = properties.get(`${prefix}.token.endpoint.url`);
-  const clientId = properties.get(`${prefix}.client.credentials.client.id`) ?? options.get('clientId');
-  const clientSecret = properties.get(`${prefix}.client.credentials.client.secret`) ?? options.get('clientSecret');
-  const scope = properties.get(`${prefix}.scope`) ?? options.get('scope');
-  if (url !== undefined && clientId !== undefined && clientSecret !== undefined) {
-    return { mechanism: 'OAUTHBEARER', token: clientCredentials({ url, clientId, clientSecret, scope }) };
+function oauthOptionsOf(
+  properties: ReadonlyMap<string, string>,
+  options: ReadonlyMap<string, string>,
+  file: string,
+): SaslOptions {
+  try {
+    const provider = new IdentityProvider(options, (path) => readFile(path));
+    return { mechanism: 'OAUTHBEARER', token: tokenSourceOf((key) => properties.get(key), provider) };
+  } catch (error) {
+    throw new Error(`${file}: ${errorMessage(error)}`, { cause: error });
   }
-  const needed = `${prefix}.token.endpoint.url and ${prefix}.client.credentials.client.id and .client.secret`;
-  throw new Error(`${file}: OAUTHBEARER requires ${needed}`);
 }
 
-function jaasOptionsOf(jaas: string, file: string): ReadonlyMap<string, string> {
+function jaasOptionsOf(jaas: string | undefined, file: string): ReadonlyMap<string, string> {
+  if (jaas === undefined) return new Map();
   try {
     return parseJaasConfig(jaas).options;
   } catch (error) {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Kafka, KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { checkReachable, createClient, explainLostBroker } from './admin.ts';
-import { clientPropertiesOf, type ClientProperties, type ClientSettings } from './client-properties.ts';
+import type { ClientProperties, ClientSettings } from './client-properties.ts';
 import { currentProfile, profileFile } from './profiles.ts';
 import { milliseconds } from './units.ts';
 import { WaitNotices } from './wait-notices.ts';
@@ -52,6 +52,7 @@ function configFileOf(command: Command): string | undefined {
 export async function readClientConfig(file: string): Promise<ClientProperties & Pick<CommonFlags, 'tls'>> {
   const { collectProperties } = await import('@tidelog/config');
   const { tlsOfProperties } = await import('@tidelog/security');
+  const { clientPropertiesOf } = await import('./client-properties.ts');
   const texts = collectProperties({ file: readFileSync(file, 'utf8') });
   const properties = clientPropertiesOf(texts, file);
   for (const warning of properties.warnings) console.error(warning);

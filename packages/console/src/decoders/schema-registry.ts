@@ -2,6 +2,7 @@
  * The console's client for the built-in schema registry or an external one. Producers choose the schema IDs, and any
  * binary payload can resemble one, so the rate of lookups and the size of responses are limited.
  */
+import { errorMessage } from '@tidelog/base';
 import type { RegistryResponse } from '@tidelog/registry';
 import { RequestError } from '../api/request-error.ts';
 import { messageOf, type Schema } from './core/decoding.ts';
@@ -127,7 +128,7 @@ export class SchemaRegistry {
 
   #outageText(error: unknown): string {
     const fix = this.#isBuiltIn ? 'Retry later' : 'Check admin.schema.registry.url';
-    return `The schema registry is unavailable (${messageOf((error as Error).cause ?? error)}). ${fix}`;
+    return `The schema registry is unavailable (${messageOf(errorMessage(rootCauseOf(error)))}). ${fix}`;
   }
 
   async #load(id: number): Promise<Schema> {
@@ -213,4 +214,9 @@ export class SchemaRegistry {
     // Reject redirects, so that the broker contacts only the configured server.
     return await fetch(`${url.replace(/\/+$/, '')}/${path}`, { headers, redirect: 'error', signal });
   }
+}
+
+/** `fetch` wraps the error of a connection or a proxy in errors that explain nothing. */
+function rootCauseOf(error: unknown): unknown {
+  return error instanceof Error && error.cause instanceof Error ? rootCauseOf(error.cause) : error;
 }

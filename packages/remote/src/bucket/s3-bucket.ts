@@ -3,6 +3,7 @@
  * demand, because loading the SDK takes about 300 ms and 20 MiB.
  */
 import { createHash } from 'node:crypto';
+import { globalAgent } from 'node:https';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
@@ -20,6 +21,7 @@ import {
   BucketError,
   Chunks,
   crc32cOf,
+  errorMessage,
   silentLogger,
   toError,
   type Bucket,
@@ -58,8 +60,13 @@ interface RawResponse {
   body: Readable;
 }
 
-/** The callers limit their concurrency. A request that waited for one of the SDK's 50 sockets could time out unsent. */
-const agent = { keepAlive: true, maxSockets: Infinity };
+const agent = {
+  keepAlive: true,
+  // The callers limit their concurrency. A request that waited for one of the SDK's 50 sockets could time out unsent.
+  maxSockets: Infinity,
+  // Node.js applies NODE_USE_ENV_PROXY and --use-env-proxy only to its global agents.
+  proxyEnv: globalAgent.options.proxyEnv,
+};
 
 export class S3Bucket implements Bucket {
   #client: S3Client;
@@ -298,7 +305,6 @@ async function md5Header(body: ObjectBody): Promise<string> {
 }
 
 interface SdkError extends Error {
-  readonly code?: string;
   readonly $metadata?: { readonly httpStatusCode?: number };
 }
 
@@ -336,8 +342,7 @@ function toBucketError(key: string, cause: unknown): BucketError {
   const error: SdkError = toError(cause);
   const status = statusOf(error);
   const kind = kindOf(error, status);
-  // A failed connection to a host with several addresses has a code but no message.
-  const text = (error.message || (error.code ?? '')).split('\n')[0]?.replace(/\.$/, '');
+  const text = errorMessage(error).split('\n')[0]?.replace(/\.$/, '');
   const detail = status === undefined ? text : `${error.name} (HTTP ${status}): ${text}`;
   return new BucketError(kind, key, `${detail}${hintFor(error, kind)}`, { cause });
 }

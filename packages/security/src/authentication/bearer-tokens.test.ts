@@ -1,6 +1,6 @@
 /** Tests OAUTHBEARER token validation with one valid token and many invalid ones. */
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +11,7 @@ import { exportJWK, SignJWT, UnsecuredJWT } from 'jose';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { TokenVerdict } from '../sasl/index.ts';
 import { createTokenValidator } from './bearer-tokens.ts';
+import { IdentityProvider } from './identity-provider.ts';
 import { saslSettingsOf } from './sasl-settings.ts';
 
 const issuer = 'https://issuer.example';
@@ -28,6 +29,7 @@ const settings = {
   'sasl.oauthbearer.expected.audience': 'kafka',
   'sasl.oauthbearer.expected.issuer': issuer,
 };
+const provider = new IdentityProvider(new Map(), (path) => readFileSync(path));
 type Settings = Readonly<Record<string, string>>;
 
 /** Validates the settings of the listener CLIENT, as a starting node does. */
@@ -40,7 +42,7 @@ function readerOf(changes: Settings): ConfigReader {
 
 function check(token: string, changes: Settings = {}): Promise<TokenVerdict> {
   const reader = readerOf(changes);
-  return createTokenValidator({ reader, world: createNodeWorld(), logger: silentLogger }, 'CLIENT')(token);
+  return createTokenValidator({ reader, world: createNodeWorld(), logger: silentLogger, provider }, 'CLIENT')(token);
 }
 
 interface Claims {
@@ -74,8 +76,12 @@ test('a token with the expected issuer and audience is accepted until it expires
 test('a token is rejected if it has expired or has the wrong audience, the wrong issuer or no subject', async () => {
   const rejection = async (wanted: Claims): Promise<unknown> => await check(await signed(wanted));
   expect(await rejection({ inSeconds: -60 })).toEqual({ rejected: 'the token has expired' });
-  expect(await rejection({ audience: 'mail' })).toEqual({ rejected: "the token's aud claim is missing or invalid" });
-  expect(await rejection({ issuer: 'https://x' })).toEqual({ rejected: "the token's iss claim is missing or invalid" });
+  expect(await rejection({ audience: 'mail' })).toEqual({
+    rejected: `the token's aud claim is "mail", but sasl.oauthbearer.expected.audience is kafka`,
+  });
+  expect(await rejection({ issuer: 'https://x' })).toEqual({
+    rejected: `the token's iss claim is "https://x", but sasl.oauthbearer.expected.issuer is ${issuer}`,
+  });
   expect(await rejection({ subject: '' })).toEqual({ rejected: "the token's sub claim is not a non-empty string" });
 });
 
@@ -120,7 +126,9 @@ test('an OAUTHBEARER listener without a JWKS URL, audience or issuer is a config
 
 test("a listener's expected audience overrides the node-wide setting", async () => {
   const narrower = { 'listener.name.client.oauthbearer.sasl.oauthbearer.expected.audience': 'shop' };
-  expect(await check(await signed(), narrower)).toEqual({ rejected: "the token's aud claim is missing or invalid" });
+  expect(await check(await signed(), narrower)).toEqual({
+    rejected: expect.stringContaining('aud claim is "kafka", but'),
+  });
   expect(await check(await signed({ audience: 'shop' }), narrower)).toMatchObject({ user: 'alice' });
 });
 
@@ -142,7 +150,7 @@ async function withIssuer() {
   const clock = { wall: Date.now, monotonic: () => state.now };
   const world = { ...createNodeWorld(), clock, timers: { after, endOfTurn: queueMicrotask } };
   const logger = { ...silentLogger, warn: (_: object, message: string) => void state.warnings.push(message) };
-  const validate = createTokenValidator({ reader, world, logger }, 'CLIENT');
+  const validate = createTokenValidator({ reader, world, logger, provider }, 'CLIENT');
   expect(await validate(await signed())).toHaveProperty('user');
   return { state, validate };
 }

@@ -5,11 +5,11 @@
  * Only asymmetric signature algorithms are accepted. This rules out `alg=none` and attacks that pass off a public key
  * as an HMAC secret.
  */
-import { fileURLToPath } from 'node:url';
 import { ConfigError, type BrokerKey, type ConfigReader } from '@tidelog/config';
-import { errorMessage, must, sleep, type Disk, type Logger, type World } from '@tidelog/base';
+import { errorMessage, must, sleep, type Logger, type World } from '@tidelog/base';
 import type { JSONWebKeySet, JWTVerifyGetKey, JWTVerifyOptions } from 'jose';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
+import { fieldsOf, isEndpointUrl, type IdentityProvider } from './identity-provider.ts';
 
 const algorithms = [
   'RS256',
@@ -52,7 +52,7 @@ export function checkTokenSettings(reader: ConfigReader, listener: string): void
       `${jwks} must be set: listener ${listener} uses OAUTHBEARER and cannot verify token signatures without it`,
     );
   }
-  if (!URL.canParse(url) || !/^(https?|file):$/.test(new URL(url).protocol)) {
+  if (!isEndpointUrl(url)) {
     throw new ConfigError(jwks, `${jwks} must be an http://, https:// or file:/// URL`);
   }
   const requireSetting = (
@@ -75,9 +75,13 @@ interface ValidatorOptions {
   readonly reader: ConfigReader;
   readonly world: World;
   readonly logger: Logger;
+  readonly provider: IdentityProvider;
+  /** Receives the error of a load that leaves the listener without keys, and undefined once it has keys. */
+  readonly onKeysLoaded?: (error: unknown) => void;
 }
 
-export function createTokenValidator({ reader, world, logger }: ValidatorOptions, listener: string): CheckToken {
+export function createTokenValidator(validator: ValidatorOptions, listener: string): CheckToken {
+  const { reader, world } = validator;
   const of = <Key extends BrokerKey>(key: Key) => reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key);
   const audience = reader.get(of(keys.audience));
   const issuer = reader.get(of(keys.issuer));
@@ -93,7 +97,7 @@ export function createTokenValidator({ reader, world, logger }: ValidatorOptions
   return async (token) => {
     const { jwtVerify } = await import('jose');
     try {
-      getKey ??= keySource({ reader, world, logger }, listener);
+      getKey ??= keySource(validator, listener);
       const currentDate = new Date(world.clock.wall());
       const { payload } = await jwtVerify(token, await getKey, { ...options, currentDate });
       const user = payload[userClaim];
@@ -101,16 +105,18 @@ export function createTokenValidator({ reader, world, logger }: ValidatorOptions
         return { rejected: `the token's ${userClaim} claim is not a non-empty string` };
       return { user, expiresAt: (payload.exp ?? 0) * 1000 };
     } catch (error) {
-      return { rejected: reasonOf(error) };
+      return { rejected: reasonOf(error, options) };
     }
   };
 }
 
 /** Caches the issuer's keys. As in Kafka, they stay in use for as long as reloading them fails. */
-async function keySource({ reader, world, logger }: ValidatorOptions, listener: string): Promise<JWTVerifyGetKey> {
-  const { disk, clock } = world;
+async function keySource(
+  { reader, world, logger, provider, onKeysLoaded }: ValidatorOptions,
+  listener: string,
+): Promise<JWTVerifyGetKey> {
+  const { clock } = world;
   const scope = { listener, mechanism: 'OAUTHBEARER' } as const;
-  const url = new URL(must(reader.get(reader.saslKeyFor(scope, keys.jwks)), keys.jwks));
   const refreshMs = reader.get(reader.saslKeyFor(scope, keys.refreshMs));
   const { createLocalJWKSet } = await import('jose');
   let cached: { readonly getKey: JWTVerifyGetKey; readonly at: number } | undefined;
@@ -120,9 +126,13 @@ async function keySource({ reader, world, logger }: ValidatorOptions, listener: 
   const load = (): Promise<void> => {
     if (clock.monotonic() < nextLoadAt) return loading;
     nextLoadAt = Infinity;
-    return (loading = readKeys(disk, url)
+    return (loading = readKeys(reader, provider, listener)
       .then((set) => void (cached = { getKey: createLocalJWKSet(set), at: clock.monotonic() }))
-      .catch((err: unknown) => logger.warn({ listener, err }, `cannot load ${keys.jwks}; keeping any previous keys`))
+      .then(() => onKeysLoaded?.(undefined))
+      .catch((error: unknown) => {
+        logger.warn({ listener, error: errorMessage(error) }, `cannot load ${keys.jwks}; keeping any previous keys`);
+        if (cached === undefined) onKeysLoaded?.(error);
+      })
       .finally(() => (nextLoadAt = clock.monotonic() + Math.min(refreshMs, minReloadIntervalMs))));
   };
   return async (header, token) => {
@@ -139,13 +149,15 @@ async function keySource({ reader, world, logger }: ValidatorOptions, listener: 
   };
 }
 
-async function readKeys(disk: Pick<Disk, 'readFileAsync'>, url: URL): Promise<JSONWebKeySet> {
-  if (url.protocol === 'file:')
-    return JSON.parse(String(await disk.readFileAsync(fileURLToPath(url)))) as JSONWebKeySet;
-  const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(downloadTimeoutMs) });
-  const body = await response.text();
-  if (!response.ok) throw new Error(`the JWKS endpoint returned HTTP status ${response.status}`);
-  return JSON.parse(body) as JSONWebKeySet;
+export function readKeys(reader: ConfigReader, provider: IdentityProvider, listener: string): Promise<JSONWebKeySet> {
+  const url = new URL(
+    must(reader.get(reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, keys.jwks)), keys.jwks),
+  );
+  return provider.read(url, { purpose: 'JWKS', timeoutMs: downloadTimeoutMs }, (body) => {
+    const set = fieldsOf(body);
+    if (!Array.isArray(set['keys'])) throw new Error(`the response is not a JSON Web Key Set. Check ${keys.jwks}`);
+    return { keys: set['keys'] as JSONWebKeySet['keys'] };
+  });
 }
 
 function codeOf(error: unknown): string {
@@ -159,12 +171,14 @@ const reasons: Readonly<Record<string, string>> = {
   ERR_JOSE_ALG_NOT_ALLOWED: "the token's signature algorithm (alg) is not allowed",
 };
 
-function reasonOf(error: unknown): string {
+function reasonOf(error: unknown, { audience, issuer }: JWTVerifyOptions): string {
   const reason = reasons[codeOf(error)];
   if (reason !== undefined) return reason;
-  const { claim } = error as { readonly claim?: string };
-  const text = errorMessage(error);
-  return claim === undefined
-    ? `cannot validate the token: ${text}`
-    : `the token's ${claim} claim is missing or invalid`;
+  // The claims are checked after the signature, so only the issuer can choose the values that are logged.
+  const { claim, payload } = error as { readonly claim?: string; readonly payload?: Record<string, unknown> };
+  if (claim === undefined) return `cannot validate the token: ${errorMessage(error)}`;
+  const actual = `the token's ${claim} claim is ${JSON.stringify(payload?.[claim]) ?? 'missing'}`;
+  if (claim === 'aud') return `${actual}, but ${keys.audience} is ${String(audience)}`;
+  if (claim === 'iss') return `${actual}, but ${keys.issuer} is ${String(issuer)}`;
+  return `the token's ${claim} claim is missing or invalid`;
 }

@@ -5,10 +5,9 @@
  * They come from JAAS settings per listener and mechanism, as in Kafka, or from `sasl.users.file`. That file has one
  * `name=password` entry per line and serves both PLAIN and SCRAM. `sasl.users` holds such entries inline.
  */
-import { ConfigError, hasPlaceholder, type BrokerKey, type ConfigReader } from '@tidelog/config';
+import { ConfigError, hasPlaceholder, type ConfigReader } from '@tidelog/config';
 import { errorMessage, type Disk } from '@tidelog/base';
 import { parse } from 'dot-properties';
-import type { ClientCredentials } from '../sasl/client-credentials.ts';
 import { parseJaasFile, parseJaasConfig, type JaasLoginModule } from '../sasl/core/jaas.ts';
 import type { SaslMechanism } from './sasl-settings.ts';
 
@@ -73,31 +72,6 @@ export class ConfiguredUsers {
       if (mechanism === 'PLAIN' && name.startsWith(userPrefix)) passwords.set(name.slice(userPrefix.length), value);
     }
     return passwords;
-  }
-
-  /**
-   * Returns the OAuth client credentials with which this node obtains tokens for connections to the given listener on
-   * other nodes. Throws a ConfigError if they are not configured.
-   */
-  nodeOAuthCredentials(listener: string): ClientCredentials {
-    const reader = this.#reader;
-    const options = this.jaasOf(listener, 'OAUTHBEARER')?.options;
-    const of = <Key extends BrokerKey>(key: Key) =>
-      reader.get(reader.saslKeyFor({ listener, mechanism: 'OAUTHBEARER' }, key)) ?? undefined;
-    const url = of('sasl.oauthbearer.token.endpoint.url');
-    const clientId = of('sasl.oauthbearer.client.credentials.client.id') ?? options?.get('clientId');
-    const clientSecret = of('sasl.oauthbearer.client.credentials.client.secret') ?? options?.get('clientSecret');
-    const scope = of('sasl.oauthbearer.scope') ?? options?.get('scope');
-    if (url !== undefined && clientId !== undefined && clientSecret !== undefined) {
-      return { url, clientId, clientSecret, scope };
-    }
-    const key = 'sasl.oauthbearer.token.endpoint.url';
-    throw new ConfigError(
-      key,
-      `${key} must be set, along with sasl.oauthbearer.client.credentials.client.id and ` +
-        'sasl.oauthbearer.client.credentials.client.secret: this node needs a token to authenticate to other ' +
-        `nodes on listener ${listener}`,
-    );
   }
 
   /**

@@ -6,12 +6,10 @@
  * before the metadata is loaded. The nodes rely on this, because they must authenticate to each other to form the
  * quorum.
  */
-import type { ConfigReader } from '@tidelog/config';
-import type { Logger, World } from '@tidelog/base';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ClientMechanism, ListenerSasl, ServerExchange, ServerMechanism } from '@tidelog/net';
-import { clientCredentials } from '../sasl/client-credentials.ts';
 import { bearerClient, plainClient, scramClient } from '../sasl/client-mechanisms.ts';
+import { jaasWarnings } from '../sasl/core/jaas.ts';
 import {
   scramNumbers,
   storedIterations,
@@ -20,20 +18,14 @@ import {
 } from '../sasl/core/scram-messages.ts';
 import { scramCredential } from '../sasl/scram-hashes.ts';
 import { bearerMechanism, plainMechanism, scramMechanism, type ScramTokens } from '../sasl/server-mechanisms.ts';
-import { createTokenValidator } from './bearer-tokens.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import type { FirstImage } from './first-image.ts';
-import { tokenSecretOf, type SaslMechanism, type SaslSettings } from './sasl-settings.ts';
+import { NodeOAuth, type NodeSaslOptions } from './node-oauth.ts';
+import { tokenSecretOf, type SaslMechanism } from './sasl-settings.ts';
 import { UserAuthenticator, type UserSource } from './user-authenticator.ts';
 
-export interface NodeSaslOptions {
-  readonly world: World;
-  readonly logger: Logger;
-  readonly reader: ConfigReader;
-  readonly settings: SaslSettings;
-}
-
 export class NodeSasl {
+  readonly oauth: NodeOAuth;
   readonly #options: NodeSaslOptions;
   readonly #users: ConfiguredUsers;
   /** SCRAM credentials of the statically configured users, keyed by `<listener> <mechanism>` and then by user name. */
@@ -49,11 +41,13 @@ export class NodeSasl {
   private constructor(options: NodeSaslOptions) {
     this.#options = options;
     this.#users = new ConfiguredUsers(options.reader, options.world.disk);
+    this.oauth = new NodeOAuth(options, this.#users);
   }
 
   /** Loads the configured users. Rejects with a ConfigError if credentials are missing or unreadable. */
   static async open(options: NodeSaslOptions): Promise<NodeSasl> {
     const sasl = new NodeSasl(options);
+    await sasl.#checkJaasOptions();
     await sasl.#prepare();
     return sasl;
   }
@@ -82,11 +76,7 @@ export class NodeSasl {
   outbound(listener: string): ClientMechanism | undefined {
     const mechanism = this.#options.settings.outbound.get(listener);
     if (mechanism === undefined) return undefined;
-    if (mechanism === 'OAUTHBEARER') {
-      const credentials = this.#users.nodeOAuthCredentials(listener);
-      const token = clientCredentials(credentials);
-      return bearerClient(async () => ({ value: await token() }));
-    }
+    if (mechanism === 'OAUTHBEARER') return bearerClient(this.oauth.tokenSource(listener));
     const credentials = this.#users.nodeCredentials(listener, mechanism);
     if (mechanism === 'PLAIN') return plainClient(credentials);
     return scramClient(mechanism, credentials, this.#options.world.random);
@@ -103,7 +93,7 @@ export class NodeSasl {
 
   #source(listener: string, mechanism: SaslMechanism): UserSource {
     if (mechanism === 'PLAIN') return { kind: 'plain', passwords: this.#users.passwords(listener, mechanism) };
-    if (mechanism === 'OAUTHBEARER') return { kind: 'bearer', check: createTokenValidator(this.#options, listener) };
+    if (mechanism === 'OAUTHBEARER') return { kind: 'bearer', check: this.oauth.validator(listener) };
     const salted = this.#salted.get(`${listener} ${mechanism}`);
     const number = scramNumbers[mechanism];
     const credentialOf = (user: string): ScramCredential | undefined =>
@@ -133,6 +123,20 @@ export class NodeSasl {
       const credential = await secret.credentialOf(token, mechanism);
       return { credential, owner: token.owner, expiresAt: token.expirationTimestamp };
     };
+  }
+
+  /** Warns about the options that have no effect, and loads the stores that the others name. */
+  async #checkJaasOptions(): Promise<void> {
+    const { settings, logger } = this.#options;
+    const inbound = [...settings.inbound].flatMap(([listener, all]) => all.map((one) => [listener, one] as const));
+    const warnings = new Set<string>();
+    for (const [listener, mechanism] of [...inbound, ...settings.outbound]) {
+      const options = this.#users.jaasOf(listener, mechanism)?.options;
+      if (options === undefined) continue;
+      for (const warning of jaasWarnings(options, mechanism, 'node')) warnings.add(`listener ${listener}: ${warning}`);
+      if (mechanism === 'OAUTHBEARER') await this.oauth.provider(listener).loadTls();
+    }
+    for (const warning of warnings) logger.warn({}, warning);
   }
 
   /** Derives SCRAM credentials from the configured passwords, which takes a few milliseconds per password. */

@@ -1,7 +1,5 @@
 /** The SASL mechanisms. The client imports this entry point, which loads nothing of the broker. */
-export { clientCredentials } from './client-credentials.ts';
 export { bearerClient, plainClient, scramClient } from './client-mechanisms.ts';
-export { parseJaasConfig } from './core/jaas.ts';
 export {
   credentialOf,
   scramMechanisms,

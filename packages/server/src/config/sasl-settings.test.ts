@@ -30,9 +30,9 @@ const secured = {
   'listener.name.client.sasl.enabled.mechanisms': 'SCRAM-SHA-512',
 };
 
-async function open(settings: Readonly<Record<string, string>>): Promise<NodeSasl> {
+async function open(settings: Readonly<Record<string, string>>, logger = silentLogger): Promise<NodeSasl> {
   const { reader, sasl } = nodeConfigOf(new Map(Object.entries(settings)));
-  return await NodeSasl.open({ world, logger: silentLogger, reader, settings: sasl });
+  return await NodeSasl.open({ world, logger, reader, settings: sasl });
 }
 
 async function configError(settings: Readonly<Record<string, string>>): Promise<string> {
@@ -181,4 +181,15 @@ test('an empty SCRAM password in a JAAS setting is rejected', async () => {
   const jaas = 'ScramLoginModule required username="admin" password="";';
   const settings = { ...secured, 'listener.name.controller.scram-sha-512.sasl.jaas.config': jaas };
   expect(await configError(settings)).toContain('option password is empty');
+});
+
+test('a node warns about an ignored JAAS option, and rejects an unreadable JAAS truststore', async () => {
+  const withOption = (option: string) => ({
+    ...byTokens,
+    'sasl.jaas.config': `OAuthBearerLoginModule required ${option};`,
+  });
+  const warnings: string[] = [];
+  await open(withOption('audience="kafka"'), { ...silentLogger, warn: (_, message) => void warnings.push(message) });
+  expect(warnings).toEqual(['listener BROKER: ignoring unsupported JAAS option audience of OAUTHBEARER']);
+  await expect(open(withOption('ssl.truststore.location="/missing"'))).rejects.toThrow('/missing cannot be read');
 });

@@ -53,6 +53,7 @@ function eventScenarios(counter: string, minutes: number, alert: Omit<ExpectedAl
 
 /** The alerts that each cause of the health model raises on its own, with their delays in minutes. */
 const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  'identity-provider': { TidelogClientsRejected: 1 },
   'network-partition': { TidelogNodeDegraded: 1 },
   'node-down': { TidelogNodeDegraded: 1 },
   'node-unresponsive': { TidelogNodeDegraded: 1 },

@@ -21,6 +21,11 @@ export const causes = {
     summary: 'A client cannot connect to a broker',
     advice: 'Check the broker log, and any firewall or proxy between the broker and this machine.',
   },
+  'identity-provider': {
+    severity: 'error',
+    summary: 'OAuth tokens cannot be obtained or verified',
+    advice: 'Check the identity provider and the sasl.oauthbearer settings. Authentication resumes when it responds.',
+  },
   'no-quorum': {
     severity: 'error',
     summary: 'No active controller is reachable',

@@ -53,6 +53,8 @@ export function connectRemedy(probe: ProbeResult): string {
         'Check security.protocol, sasl.mechanism and sasl.jaas.config in the --command-config file. "tidelog users ' +
         'list" shows the SCRAM users.'
       );
+    case 'noToken':
+      return causes['identity-provider'].advice;
     case 'controller':
     case 'http':
       return 'Use the client port from the broker\'s "listeners" setting (9092 by default).';

@@ -574,3 +574,13 @@ test.each([
   const hiddenSettings = [{ key, value, staticKey: key, staticValue: '2', command: '' }];
   expect(severitiesOf(report(1, { metadata: { ...metadata, hiddenSettings } }))).toEqual([expected]);
 });
+
+test('a failing identity provider explains failed links only if the nodes authenticate with it', () => {
+  const found = (isBetweenNodes: boolean): string => {
+    const providerFailures = [{ message: 'the token request failed', isBetweenNodes }];
+    const state = { providerFailures, leaderId: -1, leaderlessMs: 60_000 };
+    return problems({ reports: ids.map((id) => report(id, state, { 1: timeout, 2: timeout, 3: timeout })) }).join();
+  };
+  expect(found(true)).toMatch(/^identity-provider: Node 1 .* the token request failed(?!.*network)/);
+  expect(found(false)).toMatch(/^identity-provider.*network-partition/);
+});

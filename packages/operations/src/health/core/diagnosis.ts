@@ -15,6 +15,7 @@ import { nodeFindings } from './node-findings.ts';
 import type { NodeReport } from './node-report.ts';
 import { partitionFindings } from './partition-findings.ts';
 import { progressFindings } from './progress-findings.ts';
+import { withProviderFindings } from './provider-findings.ts';
 import { remoteFindings } from './remote-storage.ts';
 import { shareFindings } from './share-findings.ts';
 import { voterFindings } from './voter-findings.ts';
@@ -25,7 +26,11 @@ const causeOrder = Object.keys(causes);
 /** Returns the findings sorted by severity, with root causes first. The list is empty for a healthy cluster. */
 export function diagnose(examination: Examination): Finding[] {
   const ofDisks = diskFindings(examination);
-  const ofNodes = [...ofDisks, ...nodeFindings(examination, ofDisks), ...hostFindings(examination.reports)];
+  const ofNodes = [
+    ...ofDisks,
+    ...withProviderFindings(examination.reports, nodeFindings(examination, ofDisks)),
+    ...hostFindings(examination.reports),
+  ];
   return [
     ...bootstrapFindings(examination),
     ...unknownStateFindings(examination),

@@ -51,6 +51,8 @@ export interface NodeReport {
   readonly throttledClients: readonly ThrottledClient[];
   /** The brokers that restarted without a controlled shutdown in the last hour, once for each restart. */
   readonly crashedBrokers?: readonly number[];
+  /** The requests to an identity provider whose failure prevents authentication. */
+  readonly providerFailures?: readonly { readonly message: string; readonly isBetweenNodes: boolean }[];
   /** The certificates that are due for renewal. */
   readonly certificates: readonly Readonly<{ listener: string; subject?: string; expiresInMs: number }>[];
   /** The limits that are nearly or fully used. */

@@ -29,6 +29,8 @@ export type ProbeResult =
   | { readonly kind: 'tlsFailed'; readonly message: string }
   | { readonly kind: 'sasl'; readonly mechanisms: readonly string[] }
   | { readonly kind: 'authenticationFailed'; readonly message: string }
+  /** The client has no token, because its request to the identity provider has failed. */
+  | { readonly kind: 'noToken'; readonly message: string }
   | { readonly kind: 'failed'; readonly message: string };
 
 /** Classifies the error of a connection attempt or a request by the error codes in its chain of causes. */
@@ -37,6 +39,7 @@ export function probeResultOf(error: unknown): ProbeResult {
   for (let next = error; next instanceof Error; next = next.cause) chain.push(next);
   const text = chain.map(({ code, message }) => `${String(code)} ${message}`).join(' ');
   const message = chain.at(-1)?.message ?? String(error);
+  if (text.includes('cannot obtain an OAUTHBEARER token')) return { kind: 'noToken', message };
   if (/ENOTFOUND|EAI_AGAIN/.test(text)) return { kind: 'unknownHost' };
   if (text.includes('ECONNREFUSED')) return { kind: 'connectionRefused' };
   if (chain.some(({ code }) => code === 'authentication')) {
@@ -48,7 +51,7 @@ export function probeResultOf(error: unknown): ProbeResult {
 
 /** Returns true if a process responded but the connection failed because of the TLS or SASL settings. */
 export function isSecurityFailure({ kind }: ProbeResult): boolean {
-  return ['tls', 'plaintext', 'tlsFailed', 'sasl', 'authenticationFailed'].includes(kind);
+  return ['tls', 'plaintext', 'tlsFailed', 'sasl', 'authenticationFailed', 'noToken'].includes(kind);
 }
 
 /** Describes a probe result as a phrase that completes a sentence starting with the address. */
@@ -83,6 +86,8 @@ export function behavior(probe: ProbeResult): string {
       return `requires SASL authentication (${probe.mechanisms.join(', ')})`;
     case 'authenticationFailed':
       return `rejected the credentials (${probe.message})`;
+    case 'noToken':
+      return `requires a token from the identity provider, but ${probe.message}`;
     default:
       return `did not respond like a Kafka broker (${probe.message})`;
   }

@@ -74,3 +74,25 @@ function readLoginModule(tokens: Iterator<Token, undefined>): JaasLoginModule {
     options.set(name.text, value.text);
   }
 }
+
+const oauthOptions = [
+  /^(clientId|clientSecret|scope|extension_.*)$/,
+  /^ssl\.truststore\.(location|type|password|certificates)$/,
+  /^ssl\.keystore\.(location|type|password|key|key\.location|certificate\.chain)$/,
+  /^ssl\.(key\.password|enabled\.protocols|cipher\.suites|endpoint\.identification\.algorithm)$/,
+];
+const usedOptions = {
+  node: { PLAIN: [/^(username|password|user_.*)$/], SCRAM: [/^(username|password)$/], OAUTHBEARER: oauthOptions },
+  client: { PLAIN: [/^(username|password)$/], SCRAM: [/^(username|password|tokenauth)$/], OAUTHBEARER: oauthOptions },
+};
+
+/** Returns a warning for each option that has no effect with this mechanism. */
+export function jaasWarnings(
+  options: JaasLoginModule['options'],
+  mechanism: string,
+  side: 'node' | 'client',
+): string[] {
+  const used = usedOptions[side][mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER' ? mechanism : 'SCRAM'];
+  const unused = [...options.keys()].filter((name) => !used.some((pattern) => pattern.test(name)));
+  return unused.map((name) => `ignoring unsupported JAAS option ${name} of ${mechanism}`);
+}
