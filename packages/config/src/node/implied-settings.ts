@@ -53,6 +53,13 @@ function withShareStateReplicas(texts: Properties): Properties {
 
 const minIsrKey = 'share.coordinator.state.topic.min.isr';
 
+const controllerAddress = /(?:^|,)\s*CONTROLLER:\/\/([^,]*):(\d+)/;
+
+/** Returns the name of the listener that `withImpliedSettings` adds for the controller, if it adds one. */
+export function impliedListenerOf(texts: Properties): string | undefined {
+  return isSingleNode(texts) && !controllerAddress.test(texts.get('listeners') ?? '') ? 'CONTROLLER' : undefined;
+}
+
 function isSingleNode(texts: Properties): boolean {
   const clusterSettings = [...texts.keys()].filter((key) => clusterKeys.test(key));
   if (!localZookeeper.test(texts.get('zookeeper.connect') ?? '')) return clusterSettings.length === 0;
@@ -67,7 +74,7 @@ function withController(texts: Properties): Properties {
   const listeners = texts.get('listeners') ?? 'PLAINTEXT://:9092';
   const protocols = texts.get('listener.security.protocol.map');
   const settings = new Map([...Object.entries(singleNodeDefaults), ...texts]);
-  let [, host = '', port = ''] = /(?:^|,)\s*CONTROLLER:\/\/([^,]*):(\d+)/.exec(listeners) ?? [];
+  let [, host = '', port = ''] = controllerAddress.exec(listeners) ?? [];
   if (port === '') {
     port = ['9093', '9094', '9095', '9096'].find((port) => !listeners.includes(`:${port}`)) ?? '0';
     settings.set('listeners', `${listeners},CONTROLLER://localhost:${port}`);

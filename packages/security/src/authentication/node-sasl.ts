@@ -6,6 +6,7 @@
  * before the metadata is loaded. The nodes rely on this, because they must authenticate to each other to form the
  * quorum.
  */
+import { must } from '@tidelog/base';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
 import type { ClientMechanism, ListenerSasl, ServerExchange, ServerMechanism } from '@tidelog/net';
 import { bearerClient, plainClient, scramClient } from '../sasl/client-mechanisms.ts';
@@ -21,6 +22,7 @@ import { bearerMechanism, plainMechanism, scramMechanism, type ScramTokens } fro
 import { ConfiguredUsers } from './configured-users.ts';
 import type { FirstImage } from './first-image.ts';
 import { NodeOAuth, type NodeSaslOptions } from './node-oauth.ts';
+import { createPrivateMechanisms, type PrivateMechanisms } from './private-listener.ts';
 import { tokenSecretOf, type SaslMechanism } from './sasl-settings.ts';
 import { UserAuthenticator, type UserSource } from './user-authenticator.ts';
 
@@ -37,6 +39,7 @@ export class NodeSasl {
    * that would allow offline guessing of the password.
    */
   #secret: Buffer = Buffer.alloc(0);
+  #private: PrivateMechanisms | undefined;
 
   private constructor(options: NodeSaslOptions) {
     this.#options = options;
@@ -62,10 +65,13 @@ export class NodeSasl {
    */
   inbound(listener: string, firstImage?: FirstImage): ListenerSasl | undefined {
     const { reader, settings } = this.#options;
-    const offered = settings.inbound.get(listener);
-    if (offered === undefined) return undefined;
+    const mechanisms =
+      listener === settings.privateListener
+        ? [must(this.#private).server]
+        : settings.inbound.get(listener)?.map((mechanism) => this.#mechanism(listener, mechanism, firstImage));
+    if (mechanisms === undefined) return undefined;
     return {
-      mechanisms: offered.map((mechanism) => this.#mechanism(listener, mechanism, firstImage)),
+      mechanisms,
       maxReauthMs: (mechanism) => reader.get(reader.saslKeyFor({ listener, mechanism }, 'connections.max.reauth.ms')),
       maxReceiveBytes: reader.get(reader.keyFor(listener, 'sasl.server.max.receive.size')),
       failedDelayMs: reader.get('connection.failed.authentication.delay.ms'),
@@ -74,6 +80,7 @@ export class NodeSasl {
 
   /** Returns the client mechanism for connections to this listener on other nodes, or undefined without SASL. */
   outbound(listener: string): ClientMechanism | undefined {
+    if (listener === this.#options.settings.privateListener) return must(this.#private).client;
     const mechanism = this.#options.settings.outbound.get(listener);
     if (mechanism === undefined) return undefined;
     if (mechanism === 'OAUTHBEARER') return bearerClient(this.oauth.tokenSource(listener));
@@ -145,6 +152,7 @@ export class NodeSasl {
     // Fail at startup if this node lacks the credentials to authenticate to other nodes.
     for (const listener of settings.outbound.keys()) this.outbound(listener);
     this.#secret = world.random.bytes(32);
+    if (settings.privateListener !== undefined) this.#private = await createPrivateMechanisms(world.random);
     for (const [listener, offered] of settings.inbound) {
       for (const mechanism of offered) {
         if (mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER') continue;

@@ -6,6 +6,7 @@ import { ConfigError, type BrokerKey, type ConfigReader } from '@tidelog/config'
 import { TokenSecret } from '../sasl/delegation-tokens.ts';
 import type { SecurityProtocols } from '../security-protocols.ts';
 import { checkTokenSettings } from './bearer-tokens.ts';
+import { privateListenerOf } from './private-listener.ts';
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 
@@ -16,6 +17,8 @@ export interface SaslSettings {
   readonly inbound: ReadonlyMap<string, readonly SaslMechanism[]>;
   /** The mechanism that this node uses to connect to other nodes, by listener name. */
   readonly outbound: ReadonlyMap<string, SaslMechanism>;
+  /** The listener that admits only this node. The two maps omit it. */
+  readonly privateListener: string | undefined;
 }
 
 export interface NodeListeners {
@@ -24,6 +27,8 @@ export interface NodeListeners {
   readonly own: readonly string[];
   readonly interBroker: string | undefined;
   readonly controller: string | undefined;
+  /** The controller listener that the node has added to the configured ones. */
+  readonly implied?: string | undefined;
 }
 
 export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): SaslSettings {
@@ -57,7 +62,7 @@ export function saslSettingsOf(reader: ConfigReader, listeners: NodeListeners): 
   }
   // The principal builder applies to every listener, including those without SASL.
   for (const name of own) rejectCustomClass(reader, reader.keyFor(name, 'principal.builder.class'));
-  return { inbound, outbound };
+  return { inbound, outbound, privateListener: privateListenerOf(reader, protocols, own, listeners.implied) };
 }
 
 function mechanismOf(text: string, key: string): SaslMechanism {

@@ -1,5 +1,7 @@
 /** Reads the authorizer settings from the node configuration. Only Kafka's StandardAuthorizer is supported. */
 import { allowEveryoneKey, authorizerKeys, ConfigError, superUsersKey, type ConfigReader } from '@tidelog/config';
+import { selfPrincipal } from '../authentication/private-listener.ts';
+import type { SaslSettings } from '../authentication/sasl-settings.ts';
 import { superUsersOf } from './standard-authorizer.ts';
 
 const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
@@ -10,7 +12,7 @@ export interface AuthorizerSettings {
 }
 
 /** Returns the authorizer settings, or undefined if `authorizer.class.name` is not set and all access is allowed. */
-export function authorizerSettingsOf(reader: ConfigReader): AuthorizerSettings | undefined {
+export function authorizerSettingsOf(reader: ConfigReader, sasl: () => SaslSettings): AuthorizerSettings | undefined {
   const key = 'authorizer.class.name';
   const name = reader.get(key);
   if (name === '') return undefined;
@@ -23,7 +25,10 @@ export function authorizerSettingsOf(reader: ConfigReader): AuthorizerSettings |
     throw new ConfigError(allowEveryoneKey, `${allowEveryoneKey} is ${allowEveryone}: expected true or false`);
   }
   return {
-    superUsers: superUsersOf(reader.texts.get(superUsersKey) ?? ''),
+    superUsers: [
+      ...superUsersOf(reader.texts.get(superUsersKey) ?? ''),
+      ...(sasl().privateListener === undefined ? [] : [selfPrincipal]),
+    ],
     allowEveryoneIfNoAclFound: allowEveryone === 'true',
   };
 }

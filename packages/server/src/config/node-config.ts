@@ -8,6 +8,7 @@ import {
   Checks,
   ConfigError,
   ConfigReader,
+  impliedListenerOf,
   limitsByAddress,
   parseEndpoints,
   parseHostPorts,
@@ -79,6 +80,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
       own: all().map(({ listenerName }) => listenerName),
       interBroker: roles().isBroker ? interBrokerListenerName() : undefined,
       controller: controllerListenerNames()[0],
+      implied: impliedListenerOf(texts),
     }),
   );
   const quorum = checks.run(() => quorumOf(reader));
@@ -88,7 +90,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const adminListener = checks.run(() => httpListenerOf(reader, 'admin.listeners'));
   const registryListener = checks.run(() => httpListenerOf(reader, 'schema.registry.listeners'));
   const schemaRegistry = checks.run(() => schemaRegistryOf(reader));
-  const authorizer = checks.run(() => authorizerSettingsOf(reader));
+  const authorizer = checks.run(() => authorizerSettingsOf(reader, sasl));
   checks.run(() => limitsByAddress(reader.get('max.connections.per.ip.overrides')));
   checks.run(() => parseTopicConfigRules(reader.get(allowedConfigsKey)));
   checks.run(() => checkGroupSettings(reader));
@@ -96,7 +98,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   reader.checkAll(checks);
   checks.finish(reader.warnings);
   const nodeListeners = [controllerListenerNames()[0] ?? '', interBrokerListenerName()].filter((name) => {
-    return securityProtocols().get(name) === 'PLAINTEXT';
+    return securityProtocols().get(name) === 'PLAINTEXT' && name !== sasl().privateListener;
   });
   const used = [...all().map(({ listenerName }) => listenerName), ...controllerListenerNames()];
   const http = { http: httpListener(), admin: adminListener(), registry: registryListener() };

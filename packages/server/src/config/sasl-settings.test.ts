@@ -193,3 +193,13 @@ test('a node warns about an ignored JAAS option, and rejects an unreadable JAAS 
   expect(warnings).toEqual(['listener BROKER: ignoring unsupported JAAS option audience of OAUTHBEARER']);
   await expect(open(withOption('ssl.truststore.location="/missing"'))).rejects.toThrow('/missing cannot be read');
 });
+
+test.each<[string, string, string | undefined]>([
+  ['SSL://:9092', 'required', 'CONTROLLER'],
+  ['SSL://:9092', 'requested', undefined],
+  ['SSL://:9092,PLAINTEXT://:9094', 'required', undefined],
+  ['SSL://:9092,CONTROLLER://localhost:9093', 'required', undefined],
+])('with listeners=%s and ssl.client.auth=%s, the private listener is %s', (listeners, clientAuth, expected) => {
+  const { sasl } = nodeConfigOf(new Map(Object.entries({ listeners, 'ssl.client.auth': clientAuth })));
+  expect(sasl.privateListener).toBe(expected);
+});
