@@ -3,7 +3,9 @@
 {{- $isServing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "status" "readyReplicas" 0 }}
 {{- /* Helm updates the service account after the first Job, so only a later Job can test that account's role. */}}
 {{- $usesRole := and .Values.remoteStorage.url (not .Values.remoteStorage.secretName) }}
-{{- range $operation := compact (list "upgrade" "rollback" (and $usesRole "bucket")) }}
+{{- /* The check writes a test object, which a drill must not do. */}}
+{{- $isDrill := .Values.remoteStorage.restore.readOnly }}
+{{- range $operation := compact (list "upgrade" "rollback" (and $usesRole (not $isDrill) "bucket")) }}
 {{- $checksRole := eq $operation "bucket" }}
 {{- $hook := dict
   "helm.sh/hook" (ternary "post-upgrade" (print "pre-" $operation) $checksRole)
@@ -45,7 +47,7 @@ spec:
             {{- if $checksRole }}
             - |
               trap 'echo "The upgrade was applied, but the nodes cannot use the bucket. Correct their role, or roll back."' ERR
-              tidelog server --dry-run /etc/tidelog/config/server.properties --override broker.rack=unknown
+              tidelog server --dry-run --allow-unreachable /etc/tidelog/config/server.properties --override broker.rack=unknown
             {{- else }}
             - |
               is_installed() { [[ -v {{ upper $name | replace "-" "_" }}_$1_SERVICE_HOST ]]; }
@@ -53,8 +55,8 @@ spec:
               trap 'echo "The {{ $operation }} was rejected, and nothing was changed. --no-hooks skips this check."
                 {{- if eq $operation "rollback" }}; echo "If the release stays pending, roll back to its deployed revision."{{ end }}' ERR
               echo 'Checking the settings and secrets'
-              tidelog server --dry-run /etc/tidelog/config/server.properties --override broker.rack=unknown
-                {{- if $usesRole }} --no-bucket-check{{ end }}
+              tidelog server --dry-run --allow-unreachable /etc/tidelog/config/server.properties --override broker.rack=unknown
+                {{- if or $usesRole $isDrill }} --no-bucket-check{{ end }}
               {{- /* A cluster that is down must accept the upgrade or rollback that repairs it. */}}
               {{- if and $isServing (eq $operation "upgrade") }}
               echo 'Checking that the running nodes accept the new TLS and SASL settings'

@@ -17,6 +17,7 @@ import { bucketError, objectFault } from '../format/copies.ts';
 import {
   areConsecutive,
   checkpointsPrefix,
+  dryRunsPrefix,
   keyBefore,
   parseCheckpointKey,
   parseKey,
@@ -104,7 +105,9 @@ export async function listRecentCheckpoints(bucket: Bucket, key = ''): Promise<C
 async function listBackup(bucket: Bucket, listed?: readonly CheckpointName[]): Promise<readonly CheckpointName[]> {
   const all = listed ?? (await listCheckpoints(bucket));
   if (all.length > 0) return all;
-  const other = (await bucket.list('')).objects.find(({ key }) => parseKey(key)?.kind !== 'generation');
+  const other = (await bucket.list('')).objects.find(
+    ({ key }) => !key.startsWith(dryRunsPrefix) && parseKey(key)?.kind !== 'generation',
+  );
   if (other === undefined) return [];
   throw new NoCheckpointError(
     `the prefix has objects such as ${other.key}, but no checkpoint. Check remote.storage.url. If it is correct, ` +

@@ -1,8 +1,10 @@
 import { BucketError, Chunks, silentLogger, sleep } from '@tidelog/base';
 import { expect, test, vi } from 'vitest';
 import { TestWorld } from '@tidelog/log/testing';
+import { listClaims } from '../backup/claims.ts';
+import { readBackup } from '../backup/stored-backup.ts';
 import { MemoryBucket } from '../testing/memory-bucket.ts';
-import { checkBucket, openBucket } from './open-bucket.ts';
+import { checkBucket, openBucket, probeBucket } from './open-bucket.ts';
 
 const requestTimeoutMs = 5000;
 const body = Chunks.of(Buffer.from('content'));
@@ -130,4 +132,21 @@ test('an object in a file: bucket survives a power failure once its upload has c
   await bucket.put('topics/id/0/key', body);
   world.disk.crash(world.random);
   expect(String(await bucket.get('topics/id/0/key'))).toBe('content');
+});
+
+test.each([
+  ['put', 'write', 0],
+  ['get', 'read', 0],
+  ['list', 'list', 0],
+  ['delete', 'delete', 1],
+])('a probe fails if %s is denied, and the prefix still counts as empty', async (denied, verb, leftovers) => {
+  const store = new MemoryBucket();
+  store.intercept = ({ operation, key }) => {
+    if (operation === denied) throw new BucketError('denied', key, 'no access');
+  };
+  await expect(probeBucket(store, new TestWorld())).rejects.toThrow(`cannot ${verb} a test object: no access`);
+  store.intercept = undefined;
+  expect(store.objects.size).toBe(leftovers);
+  expect(await readBackup(store)).toBeUndefined();
+  expect(await listClaims(store)).toEqual([]);
 });

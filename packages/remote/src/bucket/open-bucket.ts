@@ -1,8 +1,8 @@
 /** Opens the object store that `remote.storage.url` names, and checks it at startup. */
 import { fileURLToPath } from 'node:url';
 import type { Settings } from '@tidelog/config';
-import { BucketError, type Bucket, type Logger, type Millis, type World } from '@tidelog/base';
-import { generationsPrefix } from '../format/keys.ts';
+import { BucketError, Chunks, type Bucket, type Logger, type Millis, type World } from '@tidelog/base';
+import { dryRunsPrefix, generationsPrefix } from '../format/keys.ts';
 import { ReliableBucket, type ReliableBucketOptions } from './reliable-bucket.ts';
 import { FileBucket } from './file-bucket.ts';
 import type { S3Settings } from './s3-bucket.ts';
@@ -57,6 +57,28 @@ export async function checkBucket(bucket: Bucket, world: Pick<World, 'timers'>, 
     );
   } finally {
     timer.cancel();
+  }
+}
+
+/** Writes, reads, lists and deletes a test object. Rejects with a BucketError that names the failed operation. */
+export async function probeBucket(bucket: Bucket, { random }: Pick<World, 'random'>): Promise<void> {
+  const key = dryRunsPrefix + random.bytes(16).toString('hex');
+  const content = Buffer.from('A dry run of Tidelog wrote this object. You can delete it.\n');
+  const failed =
+    (operation: string) =>
+    (cause: unknown): never => {
+      if (!(cause instanceof BucketError)) throw cause;
+      throw new BucketError(cause.kind, key, `cannot ${operation} a test object: ${cause.detail}`, { cause });
+    };
+  await bucket.put(key, Chunks.of(content)).catch(failed('write'));
+  try {
+    if (!content.equals(await bucket.get(key).catch(failed('read'))))
+      throw new BucketError('corrupt', key, 'the store returned other content than that of the test object');
+    const { objects } = await bucket.list(key).catch(failed('list'));
+    if (!objects.some((one) => one.key === key))
+      throw new BucketError('notFound', key, 'the store does not list the test object after its upload');
+  } finally {
+    await bucket.delete(key).catch(failed('delete'));
   }
 }
 

@@ -3,6 +3,7 @@
  *
  *   generations/<n>-<owner id>-<nonce>
  *   checkpoints/<generation>-<sequence>-<time>-<duration>-<consistent or partial>[-root]
+ *   dry-runs/<nonce>
  *   metadata/<stamp>
  *   tails/<broker>/<stamp>
  *   topics/<topic id>/<partition>/<base offset>-<stamp>.segment
@@ -57,6 +58,8 @@ export type ParsedKey =
 export const copySuffix = '.copy';
 export const checkpointsPrefix = 'checkpoints/';
 export const checkpointCopiesPrefix = 'checkpoint-copies/';
+/** The test objects of `tidelog server --dry-run`. One that is left behind has no meaning. */
+export const dryRunsPrefix = 'dry-runs/';
 export const generationsPrefix = 'generations/';
 export const metadataPrefix = 'metadata/';
 export const topicsPrefix = 'topics/';

@@ -119,9 +119,15 @@ test.each([
 
 test('an upgrade checks the bucket beforehand with a secret, and afterward with a role', requireHelm, async () => {
   const jobs = async (values: object) => JSON.stringify((await render(values)).filter(({ kind }) => kind === 'Job'));
-  expect(await jobs(restoring)).toContain('broker.rack=unknown\\n');
+  const withSecret = { remoteStorage: { url: 's3://bucket/a', secretName: 'keys' } };
+  expect(await jobs(withSecret)).toContain('broker.rack=unknown\\n');
   expect(await jobs(documented('Tiered storage and backup'))).toContain('broker.rack=unknown --no-bucket-check\\n');
-  expect(await jobs(restoring)).not.toContain('post-upgrade');
+  expect(await jobs(withSecret)).not.toContain('post-upgrade');
+  expect(await jobs(documented('Tiered storage and backup'))).not.toMatch(/--dry-run (?!--allow-unreachable)/);
+  for (const secretName of ['', 'keys']) {
+    const drill = { remoteStorage: { url: 's3://bucket/a', secretName, restore: { generation: 1, readOnly: true } } };
+    expect(await jobs(drill)).not.toContain('broker.rack=unknown\\n');
+  }
   const withRole = await render(documented('Tiered storage and backup'));
   const check = withRole.map((one) => JSON.stringify(one)).find((one) => one.includes('post-upgrade'));
   expect(check).toMatch(/"serviceAccountName":"tidelog".*broker.rack=unknown\\n/);
