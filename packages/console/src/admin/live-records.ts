@@ -79,7 +79,8 @@ export class LiveRecords {
       clearInterval(heartbeat);
       consumer.stop();
     });
-    reply.type('text/event-stream').header('cache-control', 'no-store');
+    // Without X-Accel-Buffering, nginx delays the events until its buffer is full.
+    reply.type('text/event-stream').header('cache-control', 'no-store').header('x-accel-buffering', 'no');
     return reply.send(Readable.from(eventsOf(consumer, request, positions, selector)));
   }
 

@@ -34,3 +34,14 @@ test('a listed host name is allowed on any port and in any case', () => {
   expect(judged({ host: undefined }, [''])).toBe('UNKNOWN_HOST');
   expect(judged({ host: 'any.example' }, ['*'])).toBe('allowed');
 });
+
+test.each(['kafka.example', '127.0.0.1:8090'])(
+  'behind a proxy that sends the host %s, only the own page is allowed',
+  (host) => {
+    const from = (origin: string, site?: string): string => judged({ host, origin, site }, ['kafka.example']);
+    expect(from('https://kafka.example:8443', 'same-origin')).toBe('allowed');
+    expect(from('https://kafka.example:3000', 'same-site')).toBe('OTHER_ORIGIN');
+    expect(from('https://kafka.example:3000')).toBe('OTHER_ORIGIN');
+    expect(from('https://rebound.example:8443', 'same-origin')).toBe('OTHER_ORIGIN');
+  },
+);

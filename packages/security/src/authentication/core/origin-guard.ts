@@ -30,16 +30,22 @@ export function checkOrigin(
   allowedHosts: readonly string[],
 ): Rejection | undefined {
   const name = nameOf(host);
-  const isListed = allowedHosts.some((allowed) => allowed === '*' || (name !== '' && nameOf(allowed) === name));
-  if (!isListed && name !== 'localhost' && !ipAddress.test(name)) return unknownName(name);
-  if (origin !== undefined && hostOf(origin) !== host) return crossOrigin(`origin ${origin}`);
+  const isListed = (one: string): boolean => one !== '' && allowedHosts.some((allowed) => nameOf(allowed) === one);
+  if (!isListed(name) && !allowedHosts.includes('*') && name !== 'localhost' && !ipAddress.test(name))
+    return unknownName(name);
+  if (origin !== undefined && hostOf(origin) !== host) {
+    // A proxy can replace the Host header or remove its port. A page cannot forge Sec-Fetch-Site, and a page that uses
+    // DNS rebinding does not have a listed name.
+    const isOwnPage = site === 'same-origin' && isListed(nameOf(hostOf(origin)));
+    if (!isOwnPage) return crossOrigin(`origin ${origin}`);
+  }
   return site === 'cross-site' || site === 'same-site' ? crossOrigin('another site') : undefined;
 }
 
 function crossOrigin(source: string): Rejection {
   const detail =
     `Cross-origin request from ${source} rejected. If the broker is behind a proxy, configure it to forward the ` +
-    'Host header';
+    'Host header with its port';
   return { status: 403, title: 'OTHER_ORIGIN', detail };
 }
 
