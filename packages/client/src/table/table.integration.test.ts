@@ -550,6 +550,7 @@ test('a table with keyBy cannot write, counts whole keys toward maxBytes and rej
   await expect(kafka.table(rows, { keyBy, maxBytes: 1000 })).rejects.toMatchObject({ code: 'STATE_TOO_LARGE' });
   await expect(kafka.table(rows, { keyBy, onInvalid: () => undefined })).rejects.toThrow('onInvalid');
   await expect(kafka.table(rows, { keyBy: () => undefined as never })).rejects.toThrow('returned undefined');
+  await expect(kafka.table(rows, { keyBy: () => 2 ** 53 })).rejects.toThrow('may have been rounded');
 });
 
 test('a keyBy that throws is reported with the table and the key', async () => {
