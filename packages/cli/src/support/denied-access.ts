@@ -9,7 +9,10 @@ export function explainDeniedAccess(error: unknown): Error | undefined {
     const user = uid === undefined ? 'the current user' : `user ID ${uid}`;
     const problem = `${cause.path} is not writable or not readable by ${user} (EACCES)`;
     const grant = uid === undefined ? 'grant that user access' : `run "chown -R ${uid}" on it or on its volume`;
-    const fix = `To fix a data directory, ${grant}, and check that it is not mounted read-only`;
+    const isReadOnly = (cause.cause as NodeJS.ErrnoException | undefined)?.code === 'EROFS';
+    const fix = isReadOnly
+      ? 'It is mounted read-only. Under systemd, add the directory to ReadWritePaths='
+      : `To fix a data directory, ${grant}, and check that it is not mounted read-only`;
     return new Error(`${problem}. ${fix}`, { cause: error });
   }
   return undefined;
