@@ -1,7 +1,7 @@
 import { silentLogger } from '@tidelog/base';
 import { bind, handler } from '@tidelog/net';
 import { startListener } from '@tidelog/net/testing';
-import { ApiVersions, OffsetFetch } from '@tidelog/protocol';
+import { ApiVersions, DescribeCluster, OffsetFetch } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { Kafka, routeTo } from './index.ts';
@@ -42,4 +42,12 @@ test('a classic group is described if the broker advertises ConsumerGroupDescrib
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: 'earliest' });
   cluster.intercept({ api: 'ConsumerGroupDescribe', error: 'UNSUPPORTED_VERSION' });
   expect(await kafka.admin.describeGroup('billing')).toMatchObject({ groupId: 'billing', members: [] });
+});
+
+test('a broker that cannot report fenced brokers describes the others', async () => {
+  const describe = handler(DescribeCluster, [0, 0], () => ({ errorCode: 0, clusterId: 'old', brokers: [] }));
+  const { listener } = await startListener({ handlers: [bind(describe, undefined)] });
+  onTestFinished(() => listener.stop());
+  await using kafka = new Kafka(`127.0.0.1:${listener.port}`);
+  expect(await kafka.admin.describeCluster({ includeFencedBrokers: true })).toMatchObject({ clusterId: 'old' });
 });

@@ -3,7 +3,7 @@ import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client
 import { addressText, MultilineError } from '@tidelog/base';
 import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
-import { cordonBrokers } from '../drain/cordon.ts';
+import { cordonBrokers, supportsCordoning } from '../drain/cordon.ts';
 import { noRetry } from '../support/admin.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
@@ -69,9 +69,10 @@ async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Pr
   const brokerId = Number(flags.id);
   // If a drain cordoned the broker, uncordon it, so that a future broker with this ID can receive replicas. Do this
   // before unregistering, because only a registered broker can be configured.
-  await cordonBrokers(kafka.admin, [brokerId], false);
+  const canCordon = await supportsCordoning(kafka);
+  if (canCordon) await cordonBrokers(kafka.admin, [brokerId], false);
   await kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
-    if (!(error instanceof KafkaError)) throw error;
+    if (!canCordon || !(error instanceof KafkaError)) throw error;
     const lifted = `Broker ${brokerId} is no longer cordoned, even if it was drained. It may get new replicas.`;
     const todo = `Retry the command, or cordon the broker again with: tidelog brokers drain ${brokerId}`;
     throw new MultilineError([error.message, `  ${lifted}`, `  ${todo}`], { cause: error });

@@ -1,8 +1,9 @@
 /** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
 import { readFileSync } from 'node:fs';
 import { settle, type ConfigResource, type ConfigSource, type Kafka, type ResourceConfig } from '@tidelog/client';
+import { DescribeCluster, ListConfigResources } from '@tidelog/protocol';
 import type { Command } from 'commander';
-import { noRetry } from '../support/admin.ts';
+import { noRetry, supportsApi, upgradeRequired } from '../support/admin.ts';
 import {
   collect,
   keyValues,
@@ -121,6 +122,7 @@ function resourceOf(flags: EntityFlags): ConfigResource {
 type DescribeFlags = EntityFlags & { readonly all?: boolean };
 
 async function describe(kafka: Kafka, flags: DescribeFlags): Promise<void> {
+  await checkEntityType(kafka, flags);
   const { entityType, entityName, entityDefault, topic, broker, brokerLogger, group } = flags;
   const isUnnamed = [entityName, entityDefault, topic, broker, brokerLogger, group].every((one) => one === undefined);
   if (entityType !== undefined && isUnnamed) return await describeAll(kafka, entityType, flags);
@@ -170,12 +172,21 @@ function printEntries(shown: ReturnType<typeof shownEntries>): void {
   ]);
 }
 
+/** An older broker rejects these types as a malformed request. Each API version came with the same release. */
+async function checkEntityType(kafka: Kafka, { group, entityType }: EntityFlags): Promise<void> {
+  if ((group !== undefined || entityType === 'groups') && !(await supportsApi(kafka, DescribeCluster, 2)))
+    throw upgradeRequired('Group settings require Kafka 4.0');
+  if (entityType === 'client-metrics' && !(await supportsApi(kafka, ListConfigResources, 0)))
+    throw upgradeRequired('Client metrics subscriptions require Kafka 3.7');
+}
+
 function brokerId(text: string): number {
   if (!/^\d+$/.test(text)) throw new Error(`invalid broker ID "${text}": expected a number`);
   return Number(text);
 }
 
 async function alter(kafka: Kafka, flags: AlterFlags): Promise<void> {
+  await checkEntityType(kafka, flags);
   const deleted = flags.deleteConfig.flatMap((names) => names.split(',')).map((name) => name.trim());
   const changes = [
     ...keyValues(flags.addConfig, '--add-config').map(({ name, value }) => [name, withoutUnit(name, value)] as const),

@@ -4,7 +4,7 @@ import { bytesText } from '@tidelog/base';
 import type { Command } from 'commander';
 import { planEvacuation, type PlannedMove } from '../disks/core/evacuation-plan.ts';
 import { cordonDirectory, directoriesOf, directoryAt, moveReplicas } from '../disks/move-replicas.ts';
-import { cordonedKey } from '../drain/cordon.ts';
+import { cordonedKey, requireCordoning } from '../drain/cordon.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { byteCount } from '../support/units.ts';
@@ -61,7 +61,9 @@ async function move(kafka: Kafka, names: readonly string[], flags: DiskFlags & {
   );
 }
 
-async function empty({ admin }: Kafka, path: string, flags: DiskFlags): Promise<void> {
+async function empty(kafka: Kafka, path: string, flags: DiskFlags): Promise<void> {
+  await requireCordoning(kafka);
+  const { admin } = kafka;
   const brokerId = Number(flags.broker);
   const plan = async (): Promise<PlannedMove[]> => {
     const directories = await directoriesOf(admin, brokerId);

@@ -98,7 +98,9 @@ async function setConfig(admin: Admin, brokerId: number, key: string, value: str
   const resource = { broker: brokerId };
   await admin.incrementalAlterConfigs([{ resource, configs: { [key]: value } }]);
   for (let attempt = 0; attempt < 600; attempt++) {
-    if ((await admin.describeConfig(resource))[key]?.value === value) return;
+    const entry = (await admin.describeConfig(resource))[key];
+    // Older Kafka releases hide the value of a throttle.
+    if (entry?.value === value || entry?.isSensitive === true) return;
     await sleep(pollMs.first);
   }
   throw new Error(`broker ${brokerId} has not applied ${key}=${value}: check that it can reach the controller`);

@@ -1,6 +1,7 @@
 /** Creates the client that the admin commands use. */
-import { Kafka, KafkaError, type Cluster, type KafkaOptions, type RequestListener } from '@tidelog/client';
-import { ErrorCode } from '@tidelog/protocol';
+import { Kafka, KafkaError, routeTo, type Cluster, type KafkaOptions, type RequestListener } from '@tidelog/client';
+import { tidelogVersion } from '@tidelog/base';
+import { ApiVersions, ErrorCode, type Api } from '@tidelog/protocol';
 
 export type ClientIdentity = Pick<KafkaOptions, 'clientId' | 'tls' | 'sasl'>;
 
@@ -56,4 +57,15 @@ export async function lookUpTopics(cluster: Cluster, topics: readonly string[]):
   await Promise.all(unconfirmed.map((topic) => cluster.topicMetadata(topic))).catch((error: unknown) => {
     if (!(error instanceof KafkaError) || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
   });
+}
+
+export async function supportsApi({ cluster }: Kafka, api: Api, version: number): Promise<boolean> {
+  const request = { clientSoftwareName: 'tidelog-cli', clientSoftwareVersion: tidelogVersion };
+  const { apiKeys } = await cluster.request(routeTo.anyBroker, ApiVersions, request);
+  return apiKeys.some(({ apiKey, maxVersion }) => apiKey === api.key && maxVersion >= version);
+}
+
+/** Returns the error for a feature that an older broker would ignore, or reject with a misleading error. */
+export function upgradeRequired(problem: string): KafkaError {
+  return new KafkaError('UNSUPPORTED_VERSION', `${problem}. Upgrade the broker to use this feature`);
 }

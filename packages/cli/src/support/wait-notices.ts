@@ -37,7 +37,9 @@ export class WaitNotices implements RequestListener {
   onCompleted(event: RequestEvent): void {
     const { api, host, port, error, response, isCanceled } = event;
     clearTimeout(this.#pending.get(keyOf(event))?.shift());
-    if (isCanceled === true) return;
+    // The client does not retry an API that the broker lacks.
+    if (isCanceled === true || (error as { readonly code?: unknown } | undefined)?.code === 'unsupportedVersion')
+      return;
     const code = retriableCodeIn(response);
     if (error === undefined && code === undefined) return void this.#failingSince.delete(api.name);
     const since = this.#failingSince.get(api.name) ?? Date.now();

@@ -1,5 +1,5 @@
 /** Describes the cluster and its brokers. */
-import { DescribeCluster } from '@tidelog/protocol';
+import { allBrokersRequest, DescribeCluster } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Broker } from '../cluster/core/cluster-image.ts';
 import { routeTo } from '../cluster/target.ts';
@@ -17,7 +17,7 @@ export interface ClusterDescription {
 /** Options for `Admin.describeCluster`. */
 export interface DescribeClusterOptions extends AdminOptions {
   /**
-   * Whether to include fenced brokers (KIP-1073).
+   * Whether to include fenced brokers (KIP-1073). Kafka before 4.0 never reports them.
    * @defaultValue `false`
    */
   readonly includeFencedBrokers?: boolean | undefined;
@@ -30,8 +30,7 @@ export async function describeCluster(cluster: Cluster, options: DescribeCluster
     const { clusterId, brokers } = cluster.metadata.image;
     return { clusterId, brokers: Array.from(brokers.values(), (one) => ({ ...one, isFenced: false })).toSorted(byId) };
   }
-  const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
-  const response = await cluster.request(routeTo.anyBroker, DescribeCluster, request, options);
+  const response = await cluster.request(routeTo.anyBroker, DescribeCluster, allBrokersRequest, options);
   throwIfError('Cannot describe the cluster', response.errorCode, response.errorMessage);
   const brokers = response.brokers.map(({ brokerId: nodeId, ...broker }) => ({ nodeId, ...broker }));
   return { clusterId: response.clusterId, brokers: brokers.toSorted(byId) };

@@ -63,6 +63,22 @@ const timestamps = {
   'earliest-pending-upload': -6,
 } as const;
 
+/** The first ListOffsets version for each spec. An older broker would take its timestamp for a date. */
+const firstVersions: Readonly<Record<keyof typeof timestamps, number>> = {
+  earliest: 0,
+  latest: 0,
+  'max-timestamp': 7,
+  'earliest-local': 8,
+  'latest-tiered': 9,
+  'earliest-pending-upload': 11,
+};
+
+function checkSupported(spec: OffsetSpec, version: number): void {
+  if (spec instanceof Date || version >= firstVersions[spec]) return;
+  const problem = `'${spec}' requires ListOffsets v${firstVersions[spec]}, but the broker supports only v${version}`;
+  throw new KafkaError('UNSUPPORTED_VERSION', `${problem}. Upgrade the broker to use this feature`);
+}
+
 export const isOffsetSpec = (value: unknown): value is OffsetSpec => typeof value === 'string' || value instanceof Date;
 
 const listAction = 'Cannot list the offsets of';
@@ -93,11 +109,10 @@ export async function listOffsets(
         // Clamp dates before 1970 to 0, because negative timestamps have special meanings in the protocol.
         return { partitionIndex, timestamp: value instanceof Date ? Math.max(0, value.getTime()) : timestamps[value] };
       });
-      const request = {
-        replicaId: -1,
-        isolationLevel: isolation === 'read_committed' ? 1 : 0,
-        topics,
-        timeoutMs: brokerTimeout(attempt),
+      const request = (version: number) => {
+        for (const { value } of wanted) checkSupported(value, version);
+        const isolationLevel = isolation === 'read_committed' ? 1 : 0;
+        return { replicaId: -1, isolationLevel, topics, timeoutMs: brokerTimeout(attempt) };
       };
       const response = await cluster.request(leader, ListOffsets, request, attempt);
       return partitionResponses(response.topics, ({ offset }) => offset);

@@ -325,12 +325,14 @@ export class Connection {
     if (peer !== undefined && best >= Math.max(peer.min, ours.min)) return best;
     const theirs = peer === undefined ? 'does not support this API' : `supports only v${peer.min} to v${peer.max}`;
     const required = `${api.name} v${ours.min} to v${ours.max} is required`;
-    const advice = link.versions.has(Vote.key)
-      ? 'This is a controller port: connect to a broker port instead'
-      : 'Upgrade the broker to use this feature';
+    let advice = 'Upgrade the broker to use this feature';
+    if (api.key >= firstTidelogApiKey) advice = 'This feature needs a current Tidelog broker. Apache Kafka lacks it';
+    if (link.versions.has(Vote.key)) advice = 'This is a controller port: connect to a broker port instead';
     throw new NetworkError('unsupportedVersion', `${required}, but ${this.#peerName} ${theirs}. ${advice}`);
   }
 }
+
+const firstTidelogApiKey = 1000;
 
 const range = (version: number): SupportedVersions => ({ min: version, max: version });
 

@@ -9,7 +9,7 @@ import {
   type Topic,
 } from '@tidelog/client';
 import { must, type Millis } from '@tidelog/base';
-import { DescribeCluster, DescribeConfigs } from '@tidelog/protocol';
+import { allBrokersRequest, DescribeCluster, DescribeConfigs } from '@tidelog/protocol';
 import type { NodeReport } from '../health/core/node-report.ts';
 import { dedicatedControllers } from '../health/core/redundancy.ts';
 import { readReport } from '../health/examine.ts';
@@ -26,8 +26,7 @@ export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
   await checkAllTopicsVisible(kafka);
   const { quorum, report } = await readQuorum(kafka);
   const { source, topics } = await readCurrentMetadata(cluster);
-  const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
-  const { brokers, errorCode, errorMessage } = await cluster.request(source, DescribeCluster, request);
+  const { brokers, errorCode, errorMessage } = await cluster.request(source, DescribeCluster, allBrokersRequest);
   throwIfError('Cannot describe the cluster', errorCode, errorMessage);
   const minIsrs = await readMinIsrs(cluster, source, topics);
   const partitions = topics.flatMap(({ name: topic, partitions }) => {

@@ -1,7 +1,7 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
 import { KafkaError, routeTo, type Cluster, type RequestTarget } from '@tidelog/client';
 import { addressText } from '@tidelog/base';
-import { DescribeCluster, DescribeNode, ErrorCode, errorName } from '@tidelog/protocol';
+import { allBrokersRequest, DescribeCluster, DescribeNode, ErrorCode, errorName } from '@tidelog/protocol';
 import type { Examination, ExaminedBroker } from './core/examination.ts';
 import type { NodeReport } from './core/node-report.ts';
 import { probeResultOf, type Address, type ProbeResult } from './core/probe.ts';
@@ -54,8 +54,7 @@ export async function examineCluster(
  */
 export async function queryBroker(cluster: Cluster): Promise<AddressReport> {
   try {
-    const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
-    const described = await cluster.requestOnce(routeTo.anyBroker, DescribeCluster, request);
+    const described = await cluster.requestOnce(routeTo.anyBroker, DescribeCluster, allBrokersRequest);
     const { errorCode, errorMessage, clusterId } = described;
     if (errorCode === ErrorCode.MISMATCHED_ENDPOINT_TYPE) return { probe: { kind: 'controller' } };
     if (errorCode !== ErrorCode.NONE)

@@ -1,4 +1,4 @@
-import { api } from '../schema/api.ts';
+import { api, type RequestInputOf } from '../schema/api.ts';
 import { array, boolean, int16, int32, int8, string } from '../schema/field.ts';
 
 /** Describes the brokers, or the controllers, of the cluster (KIP-700). */
@@ -31,3 +31,8 @@ export const DescribeCluster = api('DescribeCluster', {
     clusterAuthorizedOperations: int32({ default: -2147483648 }),
   },
 });
+
+/** Returns the request for all brokers. It includes the fenced ones if the version can, which needs Kafka 4.0. */
+export function allBrokersRequest(version: number): RequestInputOf<typeof DescribeCluster> {
+  return { includeClusterAuthorizedOperations: false, includeFencedBrokers: version >= 2 };
+}

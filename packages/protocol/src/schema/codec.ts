@@ -60,7 +60,10 @@ function isDefaultStruct(struct: StructPlan, value: Struct): boolean {
 
 /** Throws the error for a non-default value in a field that this version does not support. */
 export function reject(name: string): never {
-  throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `field ${name} is set, but this version does not support it`);
+  throw new ProtocolError(
+    ErrorCode.UNSUPPORTED_VERSION,
+    `field ${name} is set, but this version does not support it. Upgrade the broker to use this feature`,
+  );
 }
 
 /** Throws the error for a value that should be a struct but is not an object. */
