@@ -23,14 +23,15 @@ export async function packAll(
 ): Promise<Map<string, string>> {
   rmSync(destination, { recursive: true, force: true });
   const declarations = join(destination, 'declarations');
-  emitDeclarations(declarations);
+  const wanted = published.filter(({ name }) => isWanted(name));
+  if (wanted.some(({ library }) => library !== undefined)) emitDeclarations(declarations);
   const files = new Map<string, string>();
-  for (const one of published.filter(({ name }) => isWanted(name))) {
+  for (const one of wanted) {
     const staged = stagedPath(destination, one.name);
     await stage(one, staged, declarations);
     files.set(one.name, pack(staged, destination));
   }
-  rmSync(declarations, { recursive: true });
+  rmSync(declarations, { recursive: true, force: true });
   return files;
 }
 

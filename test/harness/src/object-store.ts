@@ -9,7 +9,7 @@ import type { NodeSettings } from '@tidelog/config';
 import { freePorts } from '@tidelog/testing/free-ports';
 import { toolPath } from './third-party-tools.ts';
 
-export type ObjectStoreName = 'seaweedfs' | 'rclone';
+export type ObjectStoreName = 'seaweedfs' | 'rclone' | 'minio';
 
 const bucket = 'tidelog';
 const region = 'us-east-1';
@@ -19,6 +19,13 @@ const seaweedPortFlags = ['s3', 'master', 'volume', 'filer', 'admin'].flatMap((n
   `${name}.port`,
   `${name}.port.grpc`,
 ]);
+const minioVariables = {
+  MINIO_ROOT_USER: accessKeyId,
+  MINIO_ROOT_PASSWORD: secretAccessKey,
+  MINIO_BROWSER: 'off',
+  MINIO_UPDATE: 'off',
+  MINIO_KMS_SECRET_KEY: `tidelog:${Buffer.alloc(32).toString('base64')}`,
+};
 
 /** A server with one bucket. Disposing of it kills the process and deletes the data. */
 export class ObjectStore implements AsyncDisposable {
@@ -30,20 +37,24 @@ export class ObjectStore implements AsyncDisposable {
     this.endpoint = `http://${host}:${ports[0]}`;
     const data = join(this.#directory, 'data');
     mkdirSync(data);
-    const args =
-      name === 'seaweedfs'
-        ? [
-            'mini',
-            `-dir=${data}`,
-            `-ip=${host}`,
-            `-ip.bind=${host}`,
-            '-webdav=false',
-            '-admin.ui=false',
-            '-s3.port.iceberg=0',
-          ].concat(seaweedPortFlags.map((flag, index) => `-${flag}=${ports[index]}`))
-        : ['serve', 's3', data, '--addr', `${host}:${ports[0]}`, '--auth-key', `${accessKeyId},${secretAccessKey}`];
+    const address = `${host}:${ports[0]}`;
+    const args = {
+      seaweedfs: [
+        'mini',
+        `-dir=${data}`,
+        `-ip=${host}`,
+        `-ip.bind=${host}`,
+        '-webdav=false',
+        '-admin.ui=false',
+        '-s3.port.iceberg=0',
+        ...seaweedPortFlags.map((flag, index) => `-${flag}=${ports[index]}`),
+      ],
+      rclone: ['serve', 's3', data, '--addr', address, '--auth-key', `${accessKeyId},${secretAccessKey}`],
+      minio: ['server', '--address', address, '--certs-dir', join(this.#directory, 'certs'), data],
+    }[name];
+    const env = { ...process.env, ...minioVariables };
     const output = openSync(join(this.#directory, 'output.log'), 'a');
-    this.#child = spawn(program, args, { stdio: ['ignore', output, output], cwd: this.#directory });
+    this.#child = spawn(program, args, { stdio: ['ignore', output, output], cwd: this.#directory, env });
     closeSync(output);
   }
 

@@ -62,8 +62,26 @@ const tools = {
   /** The package includes promtool. */
   prometheus: { programs: [{ probe: ['prometheus', '--version'], debian: 'prometheus', homebrew: 'prometheus' }] },
   python: { programs: [python] },
+  nginx: { programs: [{ probe: ['nginx', '-v'], debian: 'nginx-light', homebrew: 'nginx' }] },
+  /** Boots the host's systemd in a container. */
+  'systemd-nspawn': {
+    programs: [
+      { probe: ['systemd-nspawn', '--version'], debian: 'systemd-container' },
+      { probe: ['sudo', '--version'], debian: 'sudo' },
+    ],
+  },
   /** The class path of Apache Kafka and its tools. */
   kafka: { programs: [java], download: fromMaven('kafka', ['kafka_2.13', 'kafka-tools']) },
+  /** Includes ZooKeeper. */
+  'kafka-2.8': { programs: [java], download: fromMaven('kafka', ['kafka_2.13'], '2.8.2') },
+  'kafka-3.6': { programs: [java], download: fromMaven('kafka', ['kafka_2.13'], '3.6.2') },
+  /** The class path of Debezium's PostgreSQL connector. */
+  debezium: { download: fromMaven('debezium', ['debezium-connector-postgres'], '3.7.1.Final', 'io.debezium') },
+  /** The archive of Keycloak's distribution. */
+  keycloak: {
+    programs: [java],
+    download: fromMavenArchive('keycloak', 'org.keycloak:keycloak-quarkus-dist', '26.4.7'),
+  },
   'kafka-connect': { programs: [javac], download: fromMaven('kafka-connect', ['connect-runtime']) },
   'kafka-mirror-maker': {
     programs: [java],
@@ -97,6 +115,8 @@ const tools = {
   bun: { download: { ...fromNpm(bunPackage, '1.5.0'), path: join('node_modules', bunPackage, 'bin/bun') } },
   deno: { download: { ...fromNpm(denoPackage, '2.9.6'), path: join('node_modules', denoPackage, 'deno') } },
   helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
+  minio: { download: fromCondaForge('minio', 'minio-server', '2025.01.20.14.49.07') },
+  'minio-client': { download: fromCondaForge('mc', 'minio-client', '2025.08.13.08.35.41') },
   rclone: { download: fromCondaForge('rclone', 'rclone', '1.73.3') },
   seaweedfs: { download: fromCondaForge('weed', 'seaweedfs', '4.18') },
   /** An npm registry. */
@@ -210,24 +230,44 @@ function fromPypi(name: string, version: string): Download {
   };
 }
 
-/** Downloads the given Apache Kafka artifacts and their dependencies. The tool's path is their class path. */
-function fromMaven(name: string, artifacts: readonly string[], version = kafkaVersion): Download {
+/** Downloads the given artifacts and their dependencies. The tool's path is their class path. */
+function fromMaven(
+  name: string,
+  artifacts: readonly string[],
+  version = kafkaVersion,
+  group = 'org.apache.kafka',
+): Download {
   return {
     directory: `${name}-${version}`,
     installer: maven,
     args(target, work) {
       const pom = join(work, 'pom.xml');
-      writeFileSync(pom, mavenProject(artifacts, version));
+      writeFileSync(pom, mavenProject(group, artifacts, version));
       return ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${target}`];
     },
     path: '*',
   };
 }
 
-function mavenProject(artifacts: readonly string[], version: string): string {
+/** Downloads the tar.gz file of `<group>:<artifact>`. Older Maven plugins would extract its long names incorrectly. */
+function fromMavenArchive(name: string, artifact: string, version: string): Download {
+  return {
+    directory: `${name}-${version}`,
+    installer: maven,
+    args(target, work) {
+      const pom = join(work, 'pom.xml');
+      writeFileSync(pom, mavenProject('', [], version));
+      const options = [`-Dartifact=${artifact}:${version}:tar.gz`, `-DoutputDirectory=${target}`];
+      return ['-q', '-B', '-f', pom, 'dependency:copy', ...options];
+    },
+    path: `${artifact.split(':')[1]}-${version}.tar.gz`,
+  };
+}
+
+function mavenProject(group: string, artifacts: readonly string[], version: string): string {
   const dependencies = artifacts.map(
     (artifact) =>
-      `<dependency><groupId>org.apache.kafka</groupId><artifactId>${artifact}</artifactId>` +
+      `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId>` +
       `<version>${version}</version></dependency>`,
   );
   return `<project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
