@@ -6,26 +6,45 @@
  * an offset that kafkajs or an offset reset has committed. Any successor is one of the replicas, and knows of its own
  * election, so the consumer requests the metadata from each of them.
  */
-import { zeroUuid, type TopicPartition } from '@tidelog/base';
+import { getOrCreate, zeroUuid, type TopicPartition } from '@tidelog/base';
 import { Metadata } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
+import { earliest, offsetLookups, type OffsetLookups } from './leader-lookups.ts';
 
-/** Updates the cached leaders from all replicas that are not fenced. Rejects if one of them does not respond. */
-export async function refreshFromReplicas(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<void> {
-  const { image } = cluster.metadata;
-  const names = [...new Set(partitions.map(({ topic }) => topic))];
-  await cluster.metadata.ensureFresh(names);
-  const replicas = partitions.flatMap(({ topic, partition }) => {
-    return image.topics.get(topic)?.partitions[partition]?.replicas ?? [];
-  });
-  const unfenced = [...new Set(replicas)].filter((nodeId) => image.brokers.has(nodeId));
-  await Promise.all(unfenced.map((nodeId) => refreshFrom(cluster, nodeId, names)));
+/** Serves the partitions of one fetch response. They share requests, but each waits only for its own replicas. */
+export class LeaderConfirmation {
+  readonly #cluster: Cluster;
+  readonly #offsets: OffsetLookups;
+  /** The Metadata requests, by node ID and topic. */
+  readonly #refreshes = new Map<string, Promise<void>>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#offsets = offsetLookups(cluster, { isReadCommitted: false });
+  }
+
+  /**
+   * Updates the cached leader from all replicas that are not fenced, and rejects if one of them does not respond. A
+   * position below the log start offset needs no confirmation, because a former leader lacks only the end of the log.
+   */
+  async refresh({ topic, partition }: TopicPartition, position: number): Promise<void> {
+    const cluster = this.#cluster;
+    const logStart = await this.#offsets.find({ topic, partition, timestamp: earliest });
+    if (position < logStart.offset) return;
+    await cluster.metadata.ensureFresh([topic]);
+    const { topics, brokers } = cluster.metadata.image;
+    const replicas = topics.get(topic)?.partitions[partition]?.replicas ?? [];
+    const refreshes = replicas
+      .filter((nodeId) => brokers.has(nodeId))
+      .map((nodeId) => getOrCreate(this.#refreshes, `${nodeId} ${topic}`, () => refreshFrom(cluster, nodeId, topic)));
+    await Promise.all(refreshes);
+  }
 }
 
-async function refreshFrom(cluster: Cluster, nodeId: number, names: readonly string[]): Promise<void> {
+async function refreshFrom(cluster: Cluster, nodeId: number, topic: string): Promise<void> {
   const { image } = cluster.metadata;
-  const request = { topics: names.map((name) => ({ name, topicId: zeroUuid })), allowAutoTopicCreation: false };
+  const request = { topics: [{ name: topic, topicId: zeroUuid }], allowAutoTopicCreation: false };
   const response = await cluster.requestOnce(routeTo.broker(nodeId), Metadata, request);
   for (const { name, topicId, partitions } of response.topics) {
     if (name === null || image.topics.get(name)?.topicId !== topicId) continue;

@@ -5,6 +5,10 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { brokerError } from '../kafka-error.ts';
 
+/** The special timestamps of ListOffsets. */
+export const earliest = -2;
+export const latest = -1;
+
 interface Result extends TopicPartition {
   readonly errorCode: number;
   /** -1 if the leader found none. */

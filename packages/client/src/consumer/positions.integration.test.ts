@@ -204,7 +204,7 @@ test.each(['known', 'unknown'])('fails instead of retrying when a %s topic is no
     onFound: () => tried.resolve('no failure'),
     onFailure: tried.resolve,
   });
-  positions.find();
+  for (const buffer of buffers.all) positions.find(buffer);
   const end = await tried.promise;
   positions.close();
   expect(end).toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });

@@ -44,7 +44,7 @@ export class Rebalancer {
       return new PartitionBuffer(subscription.typed(name), partition, now);
     });
     all.add(buffers);
-    positions.find();
+    for (const buffer of buffers) positions.find(buffer);
     if (options.onAssigned === undefined) return;
     for (const buffer of buffers) buffer.setHeld(true);
     const onListenerFailed = (error: unknown): void => {
