@@ -4,6 +4,7 @@
  */
 import { inspect } from 'node:util';
 import { silentLogger, type LogFields, type Logger } from '@tidelog/base';
+import { errorText } from './queue/core/error-text.ts';
 
 export const consoleLogger: Logger = {
   ...silentLogger,
@@ -16,7 +17,7 @@ function lineOf(fields: LogFields, message: string): string {
 }
 
 function textOf(value: unknown): string {
-  if (value instanceof Error) return value.message;
+  if (value instanceof Error) return errorText(value);
   try {
     return JSON.stringify(value);
   } catch {

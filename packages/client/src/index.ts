@@ -28,6 +28,7 @@ export {
 export { parseBrokers } from './bootstrap.ts';
 export { brokerError, hasCode, isRetriableError, throwIfError } from './kafka-error.ts';
 export { untilAborted, within } from './cluster/retry-deadline.ts';
+export { untilStalled } from './cluster/close-timeout.ts';
 export { aclName } from './admin/acls.ts';
 export { configSources } from './admin/configs.ts';
 export {

@@ -145,6 +145,19 @@ export function hasCode(error: unknown, code: KafkaErrorCode): boolean {
   return error instanceof KafkaError && error.code === code;
 }
 
+/** Returns true if the error or one of its causes is `CLOSED`. The depth is limited, because causes can be circular. */
+export function isCausedByClose(error: unknown, depth = 5): boolean {
+  try {
+    if (hasCode(error, 'CLOSED')) return true;
+    if (depth === 0 || typeof error !== 'object' || error === null) return false;
+    const causes: unknown[] = error instanceof AggregateError ? error.errors : [(error as Error).cause];
+    return causes.some((cause) => isCausedByClose(cause, depth - 1));
+  } catch {
+    // A handler can throw an object whose properties cannot be read.
+    return false;
+  }
+}
+
 function codeNumber(code: KafkaErrorCode): number {
   return code in ErrorCode ? ErrorCode[code as ErrorName] : ErrorCode.UNKNOWN_SERVER_ERROR;
 }

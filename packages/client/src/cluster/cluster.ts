@@ -62,6 +62,8 @@ export interface ClusterOptions {
   readonly retryBackoffMaxMs?: Millis | undefined;
   /** Notified when each request is sent and when it completes. */
   readonly requestListener?: RequestListener | undefined;
+  /** Counts the events that no request shows. */
+  readonly metrics?: { onDeadLetter(group: string | undefined, topic: string): void } | undefined;
   /**
    * The interval between periodic metadata refreshes, in milliseconds (metadata.max.age.ms).
    * @defaultValue 300000
@@ -89,6 +91,8 @@ export interface RequestOnceOptions {
   readonly totalTimeoutMs?: Millis | undefined;
   /** Called when a part of the response, or of an earlier one on the same connection, has arrived. */
   readonly onProgress?: (() => void) | undefined;
+  /** Called when the broker has accepted bytes that were waiting for space in the request's socket. */
+  readonly onUploadProgress?: (() => void) | undefined;
   /** The highest API version to use. By default the client uses the highest that both sides support. */
   readonly maxVersion?: number | undefined;
   /** Stops waiting and rejects with the signal's reason. The broker may still process the request. */
@@ -193,6 +197,7 @@ export class Cluster implements AsyncDisposable {
   readonly #any: AnyBroker;
   readonly #coordinators: Coordinators;
   readonly #overdue: OverdueRequests;
+  #closingSince: Millis | undefined;
 
   /** Creates a client without opening a connection. */
   constructor(options: ClusterOptions) {
@@ -389,6 +394,21 @@ export class Cluster implements AsyncDisposable {
   /** @internal The problems that affect all requests, for health checks. */
   get problems(): string[] {
     return this.#connections.problems;
+  }
+
+  /** Counts the events that no request shows. */
+  get metrics(): ClusterOptions['metrics'] {
+    return this.#options.metrics;
+  }
+
+  /** When the shutdown of the whole client began. Its parts close in sequence, but share their time limit. */
+  get closingSince(): Millis | undefined {
+    return this.#closingSince;
+  }
+
+  /** Sets and returns {@link closingSince}. Requests continue until {@link close}. */
+  beginClose(): Millis {
+    return (this.#closingSince ??= this.world.clock.monotonic());
   }
 
   /** True after {@link close} was called. */

@@ -10,7 +10,7 @@ import { callHandler } from '../telemetry/tracing.ts';
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { FailurePolicy, type Failure } from './failure-policy.ts';
-import { Interrupted, type HandlerCall } from './handler-calls.ts';
+import type { HandlerCall } from './handler-calls.ts';
 import { messagesOf, ReceivedBatch, type MessageBatch } from './message-batch.ts';
 import type { Message } from './message.ts';
 import type { RecordLease, PartitionBuffer } from './partition-buffer.ts';
@@ -181,7 +181,6 @@ export class BatchRun {
       try {
         if (failure === undefined && !(await this.#call(lease, [message]))) return false;
       } catch (error) {
-        if (error instanceof Interrupted) throw error;
         failure = { error, attempts: batchFailure.attempts + 1 };
       }
       if (failure !== undefined) await this.#failures.recover(lease, must(records.get(message.offset)), failure);

@@ -10,7 +10,7 @@ import { checkComparableKeys, checkTypedTopic } from '../table/compacted-topic.t
 import { defaultMaxBytes } from '../table/options.ts';
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
 import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
-import { ConsumerRuntime, type CommitSource, type FailedBatch } from './consumer-runtime.ts';
+import { ConsumerRuntime, type CommitSource } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
@@ -35,7 +35,7 @@ import {
   type SelectorOf,
   type StartPosition,
 } from './options.ts';
-import type { RecordLease } from './partition-buffer.ts';
+import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
 import { StateStores } from './state-stores.ts';
 import type { State } from './state.ts';
 import { isFeedingStream } from './stream-feeding.ts';
@@ -56,6 +56,12 @@ import {
 
 /** How many records the message iterator takes from a partition's buffer at a time. */
 const recordsAtOnce = 100;
+
+/** A partition, and its first unprocessed offset when `transform` received a batch. */
+interface BatchStart {
+  readonly buffer: PartitionBuffer;
+  readonly offset: number | undefined;
+}
 
 /** The consumer lag and offsets of one assigned partition. */
 export interface PartitionLag {
@@ -104,10 +110,6 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   #isRead = false;
   /** Set while `transform` runs with state. */
   #stores: StateStores | undefined;
-  /** Why the last read has failed, or why `transform` cannot begin. The next read clears it. */
-  #readProblems: readonly string[] = [];
-  /** Unlike `#readProblems`, it lasts across the attempts of a `transform`. */
-  #commitProblems: readonly string[] = [];
 
   /** @internal */
   constructor(cluster: Cluster, options: ConsumerOptions, onClosed: () => void) {
@@ -117,6 +119,9 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     const rawAssignors = options.rawAssignors?.map((assignor) => bindCallbacks(assignor));
     this.#runtime = new ConsumerRuntime(cluster, bindCallbacks(options, { assignors, rawAssignors }));
     this.#onClosed = onClosed;
+    const { problems, buffers } = this.#runtime;
+    problems.set('transactions', () => blockedPartitions(buffers.all, maxTransactionMs));
+    problems.set('state', () => this.#stores?.problems ?? []);
   }
 
   /**
@@ -354,7 +359,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     } finally {
       stores?.close();
       this.#stores = undefined;
-      this.#commitProblems = [];
+      this.#runtime.problems.delete('positions');
     }
   }
 
@@ -364,7 +369,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     let unknownCommit: unknown;
     const wasEnded = this.#runtime.isEnded;
     for (;;) {
-      let batch: Omit<FailedBatch, 'error'> | undefined;
+      let batch: BatchStart | undefined;
       // When stopping, make one last attempt to end an open transaction instead of retrying indefinitely.
       const isLast = this.#runtime.isEnded || options.signal?.aborted === true;
       try {
@@ -372,7 +377,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         await producer
           .transaction(() => undefined)
           .catch((error: unknown) => {
-            this.#readProblems = [`Cannot begin a transaction: ${errorMessage(error)} (retrying)`];
+            this.#runtime.problems.set('read', () => `Cannot begin a transaction: ${errorMessage(error)} (retrying)`);
             throw error;
           });
         unknownCommit = undefined;
@@ -402,7 +407,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
         if (hasCode(error, 'COMMIT_UNKNOWN')) unknownCommit = error;
         if (isLast) throw unknownCommit ?? error;
         if (!canRetryTransaction(error)) throw error;
-        if (batch !== undefined) this.#runtime.onTransformFailed({ ...batch, error });
+        if (batch !== undefined) this.#onTransformFailed(batch, error);
         this.#cluster.logger.warn(
           { err: error },
           'transaction failed; its messages will be redelivered unless it was committed',
@@ -556,11 +561,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
-    const { health, buffers } = this.#runtime;
-    const blocked = blockedPartitions(buffers.all, maxTransactionMs);
-    const reading = [...this.#readProblems, ...this.#commitProblems, ...(this.#stores?.problems ?? [])];
-    const problems = [...health.problems, ...blocked, ...reading];
-    return { isHealthy: problems.length === 0, problems };
+    return this.#runtime.health;
   }
 
   /**
@@ -591,6 +592,12 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     await this.#runtime.closed;
   }
 
+  /** @internal Like {@link close}, as the last step of a shutdown that began at this monotonic time. */
+  finishClose(closingSince: Millis): Promise<void> {
+    this.#runtime.stop(closingSince);
+    return this.close();
+  }
+
   /** Calls {@link close} at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
@@ -610,12 +617,13 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       this.#stores?.update();
       if (transform !== undefined && duePositions(transform).length > 0) {
         await commitPositions(transform).catch((error: unknown) => {
-          this.#commitProblems = [`Cannot commit the consumer's positions: ${errorMessage(error)} (retrying)`];
+          const text = `Cannot commit the consumer's positions: ${errorMessage(error)} (retrying)`;
+          this.#runtime.problems.set('positions', () => text);
           throw error;
         });
         continue;
       }
-      this.#commitProblems = [];
+      this.#runtime.problems.delete('positions');
       const lease = collector.take((buffer) => this.#stores?.isReady(buffer) ?? true);
       if (lease !== undefined) return lease;
       // A position is committed only after its partition's restore, so `stopAtEnd` waits for that.
@@ -649,7 +657,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     this.#runtime.commitSource = commits;
     this.#runtime.start();
     this.#isRead = true;
-    this.#readProblems = [];
+    this.#runtime.problems.delete('read');
   }
 
   async #readExclusively(read: () => Promise<void>): Promise<void> {
@@ -667,7 +675,15 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
   /** The consumer keeps its partitions, so that the application can commit, seek or read again. */
   #onReadFailed(error: unknown): void {
     const text = `The consumer is not being read after an error: ${errorMessage(error)}. Read again or close it`;
-    this.#readProblems = this.#runtime.isEnded ? [] : [text];
+    if (this.#runtime.isEnded) this.#runtime.problems.delete('read');
+    else this.#runtime.problems.set('read', () => text);
+  }
+
+  /** Reports the batch until its partition has advanced or is no longer assigned. */
+  #onTransformFailed({ buffer, offset }: BatchStart, error: unknown): void {
+    const { problems, buffers } = this.#runtime;
+    const text = `Cannot transform the batch at offset ${offset} of ${buffer.name}: ${errorMessage(error)} (retrying)`;
+    problems.set('transform', () => (buffers.has(buffer) && buffer.committable === offset ? text : []));
   }
 }
 

@@ -1,7 +1,8 @@
 /** Writes messages that could not be processed to a dead-letter topic, so that consumption continues without loss. */
-import { errorMessage } from '@tidelog/base';
+import { RateLimitedLog } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Producer } from '../producer/producer.ts';
+import { errorText } from '../queue/core/error-text.ts';
 import type { Message } from './message.ts';
 
 /**
@@ -9,41 +10,53 @@ import type { Message } from './message.ts';
  * contain more headers than would fit in memory once decoded.
  */
 const maxCopiedHeaders = 100_000;
-/** Error messages are truncated to this length, because they can quote the whole record. */
-const maxErrorLength = 1000;
 /** Records of at least this size are compressed, so that one near max.message.bytes still fits with the new headers. */
 const compressedFromBytes = 64 * 1024;
 
 export class DeadLetters {
-  readonly #topic: string;
+  readonly #cluster: Cluster;
+  readonly #group: string | undefined;
   readonly #producer: Producer;
+  readonly #log: RateLimitedLog;
+  readonly topic: string;
 
-  constructor(cluster: Cluster, topic: string) {
-    this.#topic = topic;
+  constructor(cluster: Cluster, topic: string, group: string | undefined) {
+    this.#cluster = cluster;
+    this.#group = group;
+    this.#log = new RateLimitedLog(cluster.world, cluster.logger);
+    this.topic = topic;
     // Leave the size limit to the dead-letter topic's max.message.bytes.
-    this.#producer = new Producer(cluster, { maxRequestBytes: Number.MAX_SAFE_INTEGER });
+    this.#producer = new Producer(cluster, { maxRequestBytes: Number.MAX_SAFE_INTEGER, closeTimeoutMs: 0 });
   }
 
   /** Writes the message with `dead-letter-*` headers. Resolves when all in-sync replicas have acknowledged it. */
   async write(error: unknown, { topic, partition, offset, timestamp, ...message }: FailedMessage): Promise<void> {
     const { key, value } = message;
+    const group = this.#group;
     const facts = {
       topic,
       partition: String(partition),
       offset: String(offset),
+      timestamp: String(timestamp),
+      ...(group !== undefined && { group }),
       attempts: String(message.attempts),
-      error: errorMessage(error).slice(0, maxErrorLength),
+      error: errorText(error),
     };
     const headers = [
       ...message.headers.entries(maxCopiedHeaders),
       ...Object.entries(facts).map(([name, fact]) => [`dead-letter-${name}`, fact] as const),
     ];
     this.#producer.setCompression((key?.length ?? 0) + (value?.length ?? 0) >= compressedFromBytes ? 'gzip' : 'none');
-    await this.#producer.send(this.#topic, { key, value, headers, timestamp });
+    // With the original timestamp, retention could delete the dead letter at once.
+    await this.#producer.send(this.topic, { key, value, headers });
+    this.#cluster.metrics?.onDeadLetter(group, topic);
+    const fields = { group, partition: `${topic}-${partition}`, offset, deadLetter: this.topic, err: error };
+    this.#log.write('warn', 'written', fields, 'wrote a failed message to the dead-letter topic');
   }
 
   async close(): Promise<void> {
-    await this.#producer.close();
+    // A write is pending only if the consumer has closed without it. Its message will be delivered again.
+    await this.#producer.close().catch(() => undefined);
   }
 }
 

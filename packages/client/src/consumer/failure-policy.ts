@@ -2,6 +2,8 @@
 import { backoffMs, sleep } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
+import { isCausedByClose } from '../kafka-error.ts';
+import { errorText } from '../queue/core/error-text.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import { DeadLetters, type FailedMessage } from './dead-letters.ts';
 import { Interrupted } from './handler-calls.ts';
@@ -24,8 +26,8 @@ export interface FailureOptions {
   readonly retryIf?: ((error: unknown) => boolean) | undefined;
   /**
    * The dead-letter topic for messages that exhaust their retries or are invalid. The consumer writes the
-   * original bytes with the headers `dead-letter-topic`, `-partition`, `-offset`, `-attempts` and `-error`. The message
-   * then counts as processed.
+   * original bytes with the current time, and the headers `dead-letter-topic`, `-partition`, `-offset`, `-timestamp`,
+   * `-group`, `-attempts` and `-error`. It logs a warning, and the message then counts as processed.
    */
   readonly deadLetter?: string | undefined;
   /**
@@ -55,7 +57,8 @@ export class FailurePolicy {
     this.#cluster = cluster;
     this.#runtime = runtime;
     this.#options = options;
-    this.#deadLetters = options.deadLetter === undefined ? undefined : new DeadLetters(cluster, options.deadLetter);
+    const { deadLetter: topic } = options;
+    this.#deadLetters = topic === undefined ? undefined : new DeadLetters(cluster, topic, runtime.options.group);
   }
 
   /** True if the run continues after a handler has failed permanently. */
@@ -67,15 +70,27 @@ export class FailurePolicy {
    * Repeats `attempt` after a first failure. Returns undefined once it succeeds, or the failure if no retry is left.
    * Rejects with `Interrupted` if the lease becomes stale or the run ends.
    */
-  async retry(lease: RecordLease, firstError: unknown, attempt: () => Promise<unknown>): Promise<Failure | undefined> {
+  retry(lease: RecordLease, firstError: unknown, attempt: () => Promise<unknown>): Promise<Failure | undefined> {
+    const failure = { error: firstError, attempts: 1 };
+    return this.#runtime.problems.during(this.#retry(lease, failure, attempt), () => {
+      return `The handler has failed ${failure.attempts} times at ${lease.description}: ${errorText(failure.error)}`;
+    });
+  }
+
+  /** Updates `failure` after each attempt. */
+  async #retry(
+    lease: RecordLease,
+    failure: { error: unknown; attempts: number },
+    attempt: () => Promise<unknown>,
+  ): Promise<Failure | undefined> {
     const { attempts: maxAttempts = 1, retryIf } = this.#options;
     const { world, logger } = this.#cluster;
     const { signal } = this.#ending;
-    let error = firstError;
-    for (let attempts = 1; ; attempts++) {
-      if (error instanceof Interrupted) throw error;
+    for (;;) {
+      const { error, attempts } = failure;
+      this.#throwIfInterrupted(error);
       const isFinal = attempts >= maxAttempts || DeserializationError.concerns(error, lease.source);
-      if (isFinal || (retryIf !== undefined && !retryIf(error))) return { error, attempts };
+      if (isFinal || (retryIf !== undefined && !retryIf(error))) return failure;
       logger.warn({ partition: lease.buffer.name, offset: lease.from, err: error }, 'message handler failed; retrying');
       const waitMs = backoffMs(attempts, backoff, world.random);
       await sleep(world, waitMs, signal).catch(() => undefined);
@@ -83,21 +98,31 @@ export class FailurePolicy {
       try {
         await attempt();
         return undefined;
-      } catch (failure) {
-        error = failure;
+      } catch (next) {
+        failure.error = next;
+        failure.attempts++;
       }
     }
   }
 
   /** Reports and dead-letters a record that failed permanently. Rejects with its error if nothing is configured. */
   async recover(lease: RecordLease, record: BatchRecord, { error, attempts }: Failure): Promise<void> {
-    const { handlers, options } = this.#runtime;
+    const { handlers, options, problems } = this.#runtime;
+    this.#throwIfInterrupted(error);
     const isInvalid = DeserializationError.concerns(error, lease.source);
     const report = this.#options.onFailed ?? (isInvalid ? options.onInvalid : undefined);
     if (report === undefined && this.#deadLetters === undefined) throw error;
     const failed = Object.assign(bytesOf(lease.source, record), { attempts });
     if (report !== undefined) await handlers.begin(lease).invoke((message) => report(error, message), failed);
-    await this.#deadLetters?.write(error, failed);
+    if (this.#deadLetters === undefined) return;
+    const problem = `Waiting to write offset ${record.offset} of ${lease.buffer.name} to ${this.#deadLetters.topic}`;
+    await problems.during(this.#deadLetters.write(error, failed), () => problem);
+  }
+
+  /** A failure that a shutdown has caused is no reason to retry, skip or dead-letter the message. */
+  #throwIfInterrupted(error: unknown): void {
+    if (error instanceof Interrupted || isCausedByClose(error)) throw error;
+    if (this.#runtime.hasAbandonedHandlers) throw new Interrupted(error);
   }
 
   /** Cancels the retry backoffs, because the run is ending. */

@@ -1,5 +1,6 @@
-import { createNodeWorld, type World } from '@tidelog/base';
+import { createNodeWorld, silentLogger, type World } from '@tidelog/base';
 import { createCluster } from '@tidelog/testing';
+import prometheus from 'prom-client';
 import { expect, test } from 'vitest';
 import { Kafka } from '../kafka.ts';
 import { json } from '../serde/serde.ts';
@@ -39,6 +40,27 @@ test('writes failed messages unchanged to the dead-letter topic and continues', 
     { ...common, value: 'invalid JSON', 'dead-letter-offset': '1', 'dead-letter-attempts': '1' },
     { ...common, value: '3', 'dead-letter-attempts': '2', 'dead-letter-error': 'order not found' },
   ]);
+});
+
+test('a dead letter has the current time, names its group and cause, and is logged and counted', async () => {
+  await using cluster = await createCluster({ topics: { orders: { config: { 'retention.ms': -1 } } } });
+  const register = new prometheus.Registry();
+  const warnings: object[] = [];
+  const logger = { ...silentLogger, warn: (fields: object) => void warnings.push(fields) };
+  await using kafka = new Kafka({ brokers: cluster.bootstrap, logger, metrics: { ...prometheus, register } });
+  const startedAt = Date.now();
+  await kafka.producer().send('orders', { value: 'old', timestamp: 1000 });
+  const err = new Error('long '.repeat(1000), { cause: new Error('ECONNREFUSED') });
+  const consumer = kafka.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true });
+  await consumer.run(() => Promise.reject(err), { deadLetter: 'failed' });
+
+  const [letter] = await Array.fromAsync(kafka.consumer({ topics: ['failed'], stopAtEnd: true }));
+  expect(letter?.timestamp).toBeGreaterThanOrEqual(startedAt);
+  expect(letter?.headers.toJSON()).toMatchObject({ 'dead-letter-timestamp': '1000', 'dead-letter-group': 'billing' });
+  expect(letter?.headers.get('dead-letter-error')).toContain('ECONNREFUSED');
+  expect(warnings).toContainEqual(expect.objectContaining({ deadLetter: 'failed', offset: 0, err }));
+  const counter = await register.getSingleMetricAsString('kafka_consumer_dead_letters_total');
+  expect(counter).toContain('group="billing",topic="orders"} 1');
 });
 
 test('a dead letter keeps the first 100,000 headers and adds its own', async () => {

@@ -11,9 +11,10 @@ export interface ConsumerHealth {
   readonly isHealthy: boolean;
   /**
    * One message per problem: a fatal error, an error that ended the last run, loop or stream, a stuck handler, a
-   * deserializer that fails or hangs, a batch or commit that `transform` retries, a transaction that it cannot begin,
-   * a partition whose state is being restored, a missing topic, failing SASL authentication, 10 seconds without a
-   * broker response, or an open transaction that has blocked a partition for 15 minutes.
+   * handler, commit or dead letter that has not succeeded for 10 seconds, a deserializer that fails or hangs, a batch
+   * or commit that `transform` retries, a transaction that it cannot begin, a partition whose state is being restored,
+   * a missing topic, failing SASL authentication, 10 seconds without a broker response, or an open transaction that
+   * has blocked a partition for 15 minutes.
    */
   readonly problems: readonly string[];
 }
@@ -28,7 +29,7 @@ export interface HealthInputs {
   readonly searchingSince: Millis | undefined;
   /** The subscribed topics that do not exist. */
   readonly missing: readonly string[];
-  /** One message for failing authentication, and for each stuck handler, deserializer or batch. */
+  /** The messages of the client's connections and of the consumer's `ProblemList`. */
   readonly overdue: readonly string[];
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Logger } from '@tidelog/base';
 import { checkAtLeast, type OptionNames } from '../check-options.ts';
+import { isCausedByClose } from '../kafka-error.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
 import type { FailureOptions } from './failure-policy.ts';
 import { Interrupted } from './handler-calls.ts';
@@ -54,7 +55,7 @@ export class RunLoop {
    * logged, because the partition's new owner reprocesses those messages.
    */
   fail(error: unknown, { buffer }: RecordLease): void {
-    if (error instanceof Interrupted) return;
+    if (error instanceof Interrupted || (this.#runtime.isEnded && isCausedByClose(error))) return;
     const isTaken = buffer.isRevoked || !this.#runtime.buffers.has(buffer);
     if (isTaken && !this.#runtime.isEnded)
       this.#logger.warn(

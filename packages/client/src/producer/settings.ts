@@ -17,7 +17,7 @@ export interface ProducerSettings extends AccumulatorSettings {
   readonly transactionTimeoutMs: Millis;
   readonly deliveryTimeoutMs: Millis;
   readonly retryTimeoutMs: Millis | undefined;
-  readonly closeTimeoutMs: Millis;
+  readonly closeTimeoutMs: Millis | undefined;
   readonly partitioner: Partitioner | undefined;
   readonly headers: (() => HeadersInput) | undefined;
 }
@@ -51,7 +51,7 @@ const maxIdempotentInFlight = 5;
 /** Returns the validated settings. Throws INVALID_ARGUMENT for an invalid option. */
 export function settingsOf(options: ProducerOptions): ProducerSettings {
   checkOptions('producer', options, optionNames);
-  const { acks = 'all', compression = 'none', partitioner } = options;
+  const { acks = 'all', compression = 'none', partitioner, closeTimeoutMs } = options;
   const isIdempotent = options.idempotent ?? acks === 'all';
   if (isIdempotent && acks !== 'all') throw invalid("an idempotent producer requires acks 'all'");
   const { transactionalId = null, transactionTimeoutMs = 60_000 } = options;
@@ -72,7 +72,7 @@ export function settingsOf(options: ProducerOptions): ProducerSettings {
     allowAutoTopicCreation: options.allowAutoTopicCreation ?? true,
     transactionalId,
     transactionTimeoutMs: atLeast(1, 'transactionTimeoutMs', transactionTimeoutMs),
-    closeTimeoutMs: atLeast(0, 'closeTimeoutMs', options.closeTimeoutMs ?? Infinity),
+    closeTimeoutMs: closeTimeoutMs === undefined ? undefined : atLeast(0, 'closeTimeoutMs', closeTimeoutMs),
     partitioner,
     headers: options.headers,
     codec: compression,

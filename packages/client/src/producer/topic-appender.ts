@@ -45,6 +45,8 @@ export interface TopicAppenderOptions {
   readonly baseBatchBytes: number;
   readonly maxRecordBytes: number;
   readonly deliveryTimeoutMs: Millis;
+  /** Aborts when the producer has closed. */
+  readonly signal: AbortSignal;
   /** Resolves when buffer space is available. */
   readonly waitForSpace: () => Promise<void>;
   /** Called after a record is appended to a batch or fails. */
@@ -178,9 +180,9 @@ export class TopicAppender {
 
   async #forward(waiting: Waiting): Promise<void> {
     const { record, receipt } = waiting;
-    const { cluster, accumulator } = this.#options;
+    const { cluster, accumulator, signal } = this.#options;
     if (this.#topic === undefined) {
-      await cluster.topicMetadata(this.#name, { create: this.#options.allowAutoTopicCreation });
+      await cluster.topicMetadata(this.#name, { create: this.#options.allowAutoTopicCreation, signal });
       this.refresh();
     }
     const key = record.key instanceof Promise ? await record.key : record.key;

@@ -5,8 +5,9 @@ import { jobHeaderOf, JobOutcome, maxProgressBytes, type BatchRecord, type JobRe
 import type { Cluster } from '../cluster/cluster.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';
 import { recordSourceOf, type RecordSource } from '../consumer/message.ts';
+import { ProblemList } from '../consumer/problem-list.ts';
 import { DeserializationError, RecordDecoder } from '../consumer/record-decoder.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { isCausedByClose, KafkaError } from '../kafka-error.ts';
 import type { MessageHeaders } from '../message-headers.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { traceMessage } from '../telemetry/tracing.ts';
@@ -46,6 +47,9 @@ export interface RunResult {
   readonly error?: unknown;
   readonly returnValue?: unknown;
 }
+
+/** The delay of a job whose handler used a closed producer. This worker would otherwise run it again at once. */
+const closedRetryMs = 1000;
 
 export function controllerOf(delivery: Delivery): AbortController {
   return (delivery.controller ??= new AbortController());
@@ -102,6 +106,7 @@ export class JobRunner {
   readonly #decoder: RecordDecoder<Delivery>;
   /** All timeouts share one timer. */
   readonly #timeouts: Deadlines;
+  readonly problems: ProblemList;
 
   constructor(options: JobRunnerOptions) {
     const { cluster, topic } = options;
@@ -109,11 +114,8 @@ export class JobRunner {
     this.#source = recordSourceOf(topic, 0);
     this.#decoder = new RecordDecoder(cluster, { isWanted: (delivery) => this.#isWanted(delivery) });
     this.#timeouts = new Deadlines(cluster.world, { keepTimerUntilClose: true });
-  }
-
-  /** Describes the jobs whose deserializer is failing or does not finish. Each occupies a slot of the worker. */
-  get problems(): string[] {
-    return this.#decoder.problems;
+    this.problems = new ProblemList(cluster.world);
+    this.problems.set('decoder', () => this.#decoder.problems);
   }
 
   /**
@@ -135,6 +137,7 @@ export class JobRunner {
       // The scope keeps a handler's `AsyncLocalStorage.enterWith` from reaching the next job.
       const scope = new AsyncResource('tidelog.job');
       const returnValue = await scope.runInAsyncScope(() => traceMessage(call, message, topic.name));
+      this.problems.onSucceeded('The handler');
       const report = { token, outcome: JobOutcome.COMPLETE, durationMs: elapsedMs() };
       return { job, returnValue, report: keepsCompleted() ? { ...report, ...encodeReturnValue(returnValue) } : report };
     } catch (failure) {
@@ -173,6 +176,12 @@ export class JobRunner {
     const policy = retryPolicyOf(record, this.#options.policy);
     const plan = planFailure(error, attempt, policy, cluster.world.random);
     if (plan.kind === 'postpone') return { token, outcome: JobOutcome.POSTPONE, ...wireDelayOf(plan.delay) };
+    this.problems.onFailed('The handler', error);
+    if (isCausedByClose(error)) {
+      const text = `Job ${String(record.key)} will run again without using up an attempt: ${errorText(error)}`;
+      onError(new KafkaError('CLOSED', text, { cause: error }));
+      return { token, outcome: JobOutcome.POSTPONE, ...wireDelayOf({ delayMs: closedRetryMs }) };
+    }
     const failure = { token, error: plan.reason, stack: errorStack(error) };
     if (plan.kind === 'dead') return { ...failure, outcome: JobOutcome.DEAD };
     if (policy.lacksFunction) {

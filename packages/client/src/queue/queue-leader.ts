@@ -21,7 +21,7 @@ const topicConfig = {
   'delete.retention.ms': 600_000,
 };
 
-interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry'> {
+interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry' | 'onUploadProgress'> {
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly create?: boolean;
   /** Called before a retry. The failed attempt may have taken effect. */
@@ -69,15 +69,18 @@ export class QueueLeader {
   async send<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions): Promise<ResponseOf<A>> {
     const { signal, purpose, create = false } = options;
     const deadline = this.cluster.retryDeadline(options);
+    let { onUploadProgress } = options;
     for (let hasCreated = false; ;) {
       try {
         // A request timeout would close the connection, which other calls share.
         const totalTimeoutMs = deadline.remainingMs + this.cluster.requestTimeoutMs;
-        const sent = this.sendOnce(api, request, { signal, purpose, totalTimeoutMs });
+        const sent = this.sendOnce(api, request, { signal, purpose, totalTimeoutMs, onUploadProgress });
         return await within(this.cluster.world, deadline.remainingMs, sent);
       } catch (error) {
         if (!isRetriableError(error) || (isMissingQueue(error) && !create)) throw error;
         deadline.recordFailure(error);
+        // Uploading a request that keeps being rejected is not progress.
+        onUploadProgress = undefined;
         options.onRetry?.();
         if (isMissingQueue(error) && !hasCreated) {
           hasCreated = await deadline.until(this.#tryCreate(deadline.remainingMs));

@@ -7,13 +7,14 @@ import { emptyAssignment, type Assignment } from '../consumer/core/assignment.ts
 import { Interrupted } from '../consumer/handler-calls.ts';
 import type { ConsumerHealth } from '../consumer/health.ts';
 import { bytesOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
+import { ProblemList } from '../consumer/problem-list.ts';
 import { RecordDecoder } from '../consumer/record-decoder.ts';
 import { isFeedingStream } from '../consumer/stream-feeding.ts';
 import { Subscription } from '../consumer/subscription.ts';
 import { TimeSlice } from '../consumer/time-slice.ts';
 import { Wakeup } from '../consumer/wakeup.ts';
 import { defaultCloseTimeoutMs } from '../consumer/options.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { isCausedByClose, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
 import { traceMessage } from '../telemetry/tracing.ts';
 import type { PartitionLocks } from './core/partition-locks.ts';
@@ -45,6 +46,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   readonly #subscription: Subscription;
   readonly #sources = new WeakMap<PartitionLocks, RecordSource>();
   readonly #decoder: RecordDecoder<Delivery>;
+  readonly #problems: ProblemList;
   readonly #log: RateLimitedLog;
   readonly #slice: TimeSlice;
   /** Wakes the reader when records arrive, a handler finishes or the consumer closes. */
@@ -74,6 +76,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       isWanted: ({ lock, channel }) => this.#closing === undefined && channel.holds(lock),
       onDelayed: (deliveries) => this.#keepLocked(deliveries),
     });
+    this.#problems = new ProblemList(cluster.world);
+    this.#problems.set('decoder', () => this.#decoder.problems);
     this.#log = new RateLimitedLog(cluster.world, cluster.logger);
     this.#slice = new TimeSlice(cluster.world);
   }
@@ -85,8 +89,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer is already being read, or an error that closes the
    *   consumer: `UNSUPPORTED_VERSION` if the cluster has no share groups, `GROUP_ID_NOT_FOUND` if the group is of
    *   another type, `GROUP_MAX_SIZE_REACHED`, `GROUP_AUTHORIZATION_FAILED`, `TOPIC_AUTHORIZATION_FAILED`, `CLOSED` if
-   *   the client was closed first, `UNSUPPORTED_COMPRESSION_TYPE` if the runtime lacks a batch's codec, or
-   *   `INVALID_RECORD` if a record is invalid and `onInvalid` is not set.
+   *   the client or a handler's producer was closed first, `UNSUPPORTED_COMPRESSION_TYPE` if the runtime lacks a
+   *   batch's codec, or `INVALID_RECORD` if a record is invalid and `onInvalid` is not set.
    */
   async run(handler: (message: M) => unknown, options: ShareRunOptions = {}): Promise<void> {
     checkOptions('run', options, { concurrency: true });
@@ -97,12 +101,12 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       try {
         const decoded = this.#decode(delivery);
         const message = decoded instanceof Promise ? await decoded : decoded;
-        if (message !== undefined) await traceMessage(handler, message, group);
-        if (message !== undefined) this.#acknowledgeImplicitly(delivery, 'accept');
-      } catch (err) {
-        if (!delivery.channel.holds(delivery.lock)) return;
-        this.#log.write('warn', 'handler', { group, err }, 'message handler failed; releasing the message');
-        void delivery.channel.acknowledge(delivery.lock, 'release');
+        if (message === undefined) return;
+        await traceMessage(handler, message, group);
+        this.#problems.onSucceeded('The handler');
+        this.#acknowledgeImplicitly(delivery, 'accept');
+      } catch (error) {
+        this.#onHandlerFailed(delivery, error);
       } finally {
         this.#onFinished();
       }
@@ -144,7 +148,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
 
   /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
   health(): ConsumerHealth {
-    return this.#member?.health(this.#failure?.error, this.#decoder.problems) ?? { isHealthy: true, problems: [] };
+    return this.#member?.health(this.#failure?.error, this.#problems.all) ?? { isHealthy: true, problems: [] };
   }
 
   /**
@@ -252,6 +256,19 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       this.#member?.fetcher.wake();
     }
     return undefined;
+  }
+
+  #onHandlerFailed({ lock, channel }: Delivery, err: unknown): void {
+    this.#problems.onFailed('The handler', err);
+    if (!channel.holds(lock)) return;
+    if (isCausedByClose(err)) {
+      // Every delivery would fail in the same way, until the broker discards the record.
+      void channel.acknowledge(lock, 'return');
+      return this.#fail(err);
+    }
+    const { group } = this.#options;
+    this.#log.write('warn', 'handler', { group, err }, 'message handler failed; releasing the message');
+    void channel.acknowledge(lock, 'release');
   }
 
   #onFinished(): void {

@@ -59,6 +59,7 @@ class Instruments {
   readonly recordsReceived;
   readonly bytesReceived;
   readonly rebalances;
+  readonly deadLetters;
   readonly errors;
   readonly latency;
 
@@ -73,6 +74,8 @@ class Instruments {
     this.bytesReceived = this.#counter(`${received}_bytes_consumed_total`, 'Bytes fetched from brokers', 'topic');
     const rebalances = 'Partition assignments received from the group coordinator';
     this.rebalances = this.#counter('kafka_consumer_coordinator_rebalance_total', rebalances);
+    const deadLetters = 'Messages written to a dead-letter topic, by their original topic';
+    this.deadLetters = this.#counter('kafka_consumer_dead_letters_total', deadLetters, 'group', 'topic');
     const errors = 'Request and partition errors, including those that were retried';
     this.errors = this.#counter('kafka_client_request_errors_total', errors, 'request', 'error');
     const latency = this.#options(
@@ -149,6 +152,10 @@ export class ClientMetrics implements RequestListener {
     const source = { labels: { client_id: this.#clientId, group: group ?? '' }, read };
     lagSources.add(source);
     return () => void lagSources.delete(source);
+  }
+
+  onDeadLetter(group: string | undefined, topic: string): void {
+    this.#instruments.deadLetters.inc({ client_id: this.#clientId, group: group ?? '', topic });
   }
 
   onQueued(event: RequestEvent): void {

@@ -1,7 +1,7 @@
-import { Kafka as Client } from '@tidelog/client';
+import { Kafka as Client, realTime } from '@tidelog/client';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import kafkajs from 'kafkajs';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import * as ours from '../index.ts';
 
 const polling = { timeout: 30_000, interval: 10 };
@@ -109,3 +109,20 @@ test.each(['an outage', 'UNKNOWN_MEMBER_ID', 'REBALANCE_IN_PROGRESS'] as const)(
     await expect.poll(() => values, polling).toEqual(['first', 'meanwhile']);
   },
 );
+
+test('disconnect() abandons the sends that make no progress, although retries remain', async () => {
+  const patient = { retries: 1_000_000 };
+  await start(ours, { retry: patient });
+  const producer = new ours.Kafka({ brokers: servers.bootstrapBrokers, logLevel: 0, retry: patient }).producer();
+  const send = (topic: string) => producer.send({ topic, messages: [{ value: 'x' }] });
+  await producer.connect();
+  await send('t');
+  servers.kill(1);
+  const outcomes = Promise.allSettled([send('t'), send('unknown')]);
+  const disconnected = Promise.all([producer.disconnect(), consumer.disconnect()]);
+  const { monotonic } = realTime;
+  using _ = vi.spyOn(realTime, 'monotonic').mockImplementation(() => monotonic() + 20_000);
+  await disconnected;
+  const abandoned = { reason: { cause: { code: 'CLOSED' } } };
+  expect(await outcomes).toMatchObject([abandoned, abandoned]);
+});

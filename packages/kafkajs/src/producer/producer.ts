@@ -4,6 +4,7 @@
  */
 import {
   KafkaError,
+  untilStalled,
   type Kafka,
   type Producer as ClientProducer,
   type RecordMetadata as ClientRecordMetadata,
@@ -106,7 +107,7 @@ export type Producer = Sender & {
    * @throws {KafkaJSSASLAuthenticationError} If authentication fails.
    */
   connect(): Promise<void>;
-  /** Waits for pending sends, then closes the connections. */
+  /** Waits for pending sends until they have made no progress for 20 seconds, then closes the connections. */
   disconnect(): Promise<void>;
   /**
    * Begins a transaction, which must be ended with its `commit()` or `abort()`.
@@ -165,7 +166,11 @@ export class BatchingProducer implements Producer {
     this.#producers.clear();
     try {
       // Queued sends have not reached the underlying client yet, so closing that client would not flush them.
-      await this.#queue.drained();
+      const cluster = this.#kafka?.cluster;
+      if (cluster !== undefined) {
+        const closingSince = cluster.beginClose();
+        await untilStalled(cluster.world, this.#queue.drained(), () => closingSince);
+      }
       await withKafkaJSErrors(() => this.#client.disconnect());
     } finally {
       this.#kafka = undefined;

@@ -73,6 +73,8 @@ export interface SendOptions {
   readonly totalTimeoutMs?: Millis | undefined;
   /** Called when a part of the response, or of an earlier one, has arrived, with that response's size so far. */
   readonly onProgress?: ((receivedBytes: number) => void) | undefined;
+  /** Called when the peer has accepted bytes that were waiting for space in the socket. */
+  readonly onUploadProgress?: (() => void) | undefined;
 }
 
 /** A request, or a function that builds the request for the negotiated API version. */
@@ -173,7 +175,8 @@ export class Connection {
    * would retain its request and response until the next full garbage collection.
    */
   #withLink<T>(what: string, options: SendOptions, use: Waiting['use']): Promise<T> {
-    const { timeoutMs = this.#options.requestTimeoutMs, totalTimeoutMs = Infinity, onProgress } = options;
+    const { timeoutMs = this.#options.requestTimeoutMs, totalTimeoutMs = Infinity } = options;
+    const { onProgress, onUploadProgress } = options;
     const { clock } = this.#options.world;
     const startedAt = clock.monotonic();
     return new Promise((resolve, reject) => {
@@ -197,7 +200,7 @@ export class Connection {
         this.#deadlines.cancel(deadline);
         reject(error);
       };
-      const waiting: Waiting = { use, link: undefined, onResponse, onError, onProgress };
+      const waiting: Waiting = { use, link: undefined, onResponse, onError, onProgress, onUploadProgress };
       this.#enqueue(waiting);
     });
   }

@@ -78,6 +78,7 @@ export interface Waiter {
   onResponse(response: unknown, requestBytes?: number): void;
   onError(error: Error): void;
   readonly onProgress?: ((receivedBytes: number) => void) | undefined;
+  readonly onUploadProgress?: (() => void) | undefined;
 }
 
 interface InFlight {
@@ -189,8 +190,11 @@ export class PeerLink {
     const checkedAt = clock.monotonic();
     this.#uploadCheck = timers.after(uploadCheckMs, () => {
       this.#uploadCheck = undefined;
-      if (isBlocked === true && this.#socket.sentBytes !== sentBytes)
+      if (isBlocked === true && this.#socket.sentBytes !== sentBytes) {
         this.#progressAt = Math.max(this.#progressAt, checkedAt);
+        for (const { waiter } of this.#inFlight) waiter.onUploadProgress?.();
+        for (const waiter of this.#unsent) waiter.onUploadProgress?.();
+      }
       this.#watchUpload();
     });
   }

@@ -43,7 +43,8 @@ export class ProducerSession {
     this.#options = options;
     this.#application = application;
     this.#settings = pickSettings(application.random);
-    this.#producer = application.kafka.producer({ ...this.#settings, idempotent });
+    // The oracle accepts a failed record only after its delivery timeout.
+    this.#producer = application.kafka.producer({ ...this.#settings, idempotent, closeTimeoutMs: Infinity });
   }
 
   get maxInFlight(): number {

@@ -35,7 +35,9 @@ function withCauses(error: unknown, depth: number): string {
   const cause = depth === 0 ? undefined : causeOf(error);
   if (cause === undefined) return text;
   const reason = withCauses(cause, depth - 1);
-  return text.includes(reason) ? text : `${text} (cause: ${reason})`;
+  if (text.slice(0, maxLength).includes(reason)) return text;
+  // A long message must not displace its cause.
+  return `${text.slice(0, maxLength / (maxCauses + 1))} (cause: ${reason})`;
 }
 
 function causeOf(error: unknown): unknown {

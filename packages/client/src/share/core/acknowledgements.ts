@@ -2,7 +2,7 @@
 
 /**
  * The acknowledgement types of the wire protocol. `gap` marks an acquired offset that has no record to deliver.
- * `return` releases a record that the application never received. Tidelog does not count that as a delivery.
+ * `return` releases a record that the application could not process. Tidelog does not count that as a delivery.
  */
 const acknowledgeTypes = { gap: 0, accept: 1, release: 2, return: 2, reject: 3, renew: 4 } as const;
 

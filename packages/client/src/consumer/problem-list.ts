@@ -1,0 +1,59 @@
+/** The problems that the parts of a consumer, share consumer or queue worker report to its `health()`. */
+import type { Millis, World } from '@tidelog/base';
+import { errorText } from '../queue/core/error-text.ts';
+import { unresponsiveAfterMs } from './health.ts';
+
+type Describe = (now: Millis) => string | readonly string[];
+
+/** A series of failures ends after this long without another, because no work may be left that could succeed. */
+const failureExpiryMs: Millis = 30_000;
+
+export class ProblemList {
+  readonly #clock: World['clock'];
+  readonly #entries = new Map<unknown, Describe>();
+  readonly #failures = new Map<string, { firstAt: Millis; lastAt: Millis; count: number }>();
+
+  constructor({ clock }: Pick<World, 'clock'>) {
+    this.#clock = clock;
+  }
+
+  get all(): string[] {
+    const now = this.#clock.monotonic();
+    return [...this.#entries.values()].flatMap((describe) => describe(now));
+  }
+
+  /** Reports the results of `describe` until the key is replaced or deleted. */
+  set(key: string | object, describe: Describe): void {
+    this.#entries.set(key, describe);
+  }
+
+  delete(key: string | object): void {
+    this.#entries.delete(key);
+  }
+
+  /** Awaits work that blocks progress, and reports it once it has taken `unresponsiveAfterMs`. */
+  async during<T>(work: Promise<T>, describe: () => string): Promise<T> {
+    const reportAt = this.#clock.monotonic() + unresponsiveAfterMs;
+    this.set(work, (now) => (now > reportAt ? describe() : []));
+    return await work.finally(() => this.delete(work));
+  }
+
+  /** Reports a recurring action, such as "The handler", once it has only failed for `unresponsiveAfterMs`. */
+  onFailed(action: string, error: unknown): void {
+    const lastAt = this.#clock.monotonic();
+    const earlier = this.#failures.get(action);
+    const continues = earlier !== undefined && lastAt - earlier.lastAt < failureExpiryMs;
+    const { firstAt, count } = continues ? earlier : { firstAt: lastAt, count: 0 };
+    this.#failures.set(action, { firstAt, lastAt, count: count + 1 });
+    if (lastAt - firstAt < unresponsiveAfterMs) return;
+    this.set(action, (now) => {
+      return now - lastAt < failureExpiryMs
+        ? `${action} has failed ${count + 1} times in a row: ${errorText(error)}`
+        : [];
+    });
+  }
+
+  onSucceeded(action: string): void {
+    if (this.#failures.delete(action)) this.delete(action);
+  }
+}

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { LinkedCluster } from '../efficiency/linked-cluster.ts';
+
+test('every kind of consumer reports a handler that keeps failing, until it succeeds', async () => {
+  const cluster = new LinkedCluster(1, {
+    'share.coordinator.state.topic.num.partitions': '1',
+    'share.coordinator.state.topic.replication.factor': '1',
+    'share.coordinator.state.topic.min.isr': '1',
+  });
+  const kafka = cluster.client('application');
+  await cluster.run(async () => {
+    let isDown = true;
+    const handler = (): void => {
+      if (isDown) throw new Error('query failed', { cause: new Error('ECONNREFUSED') });
+    };
+    await kafka.admin.createTopics({ orders: { partitions: 1 } });
+    const topics = ['orders'];
+    const [single, batched] = [kafka.consumer({ topics }), kafka.consumer({ topics })];
+    const shared = kafka.shareConsumer({ group: 'billing', topics });
+    const queue = kafka.queue('jobs');
+    const readers = [single, batched, shared, queue.work(handler)];
+    void single.run(handler, { attempts: 1000 });
+    void batched.runBatches(handler, { attempts: 1000 });
+    void shared.run(handler);
+    const producer = kafka.producer();
+    const problemsAfter = async (seconds: number) => {
+      for (let i = 0; i < seconds; i++)
+        await Promise.all([producer.send('orders', { value: 'x' }), queue.add(i), cluster.sleep(1000)]);
+      return readers.map((reader) => reader.health().problems);
+    };
+    expect((await problemsAfter(5)).flat()).toEqual([]);
+    const problem: unknown = expect.stringMatching(/The handler has failed \d+ times .*ECONNREFUSED/);
+    expect(await problemsAfter(20)).toEqual(readers.map(() => [problem]));
+    isDown = false;
+    expect((await problemsAfter(15)).flat()).toEqual([]);
+  });
+});
+
+test('a consumer reports a dead letter that it cannot write, and closes without it', async () => {
+  const cluster = new LinkedCluster(2);
+  const kafka = cluster.client('application', { brokers: ['n1:9092'] });
+  await cluster.run(async () => {
+    await cluster.sleep(5000);
+    await kafka.admin.createTopics({ orders: { assignment: [[1, 2]] }, failed: { assignment: [[2, 1]] } });
+    await kafka.producer().send('orders', { value: 'x' });
+    cluster.sim.network.link('application', 'n2').cut();
+    const consumer = kafka.consumer({ topics: ['orders'] });
+    const running = consumer.run(() => Promise.reject(new Error('failed')), { deadLetter: 'failed' });
+    await cluster.sleep(15_000);
+    expect(consumer.health().problems).toEqual(['Waiting to write offset 0 of orders-0 to failed']);
+    await Promise.all([consumer.close(), running]);
+  }, 50_000);
+});
