@@ -43,6 +43,7 @@ const forLongTestsOnly: readonly ToolName[] = [
   'verdaccio',
   'windows-node',
   'wine',
+  'wrangler',
   'zsh',
 ];
 const aptAttempts = 3;

@@ -114,6 +114,8 @@ const tools = {
   'testcontainers-python': { programs: [python], download: fromPypi('testcontainers', '4.15.0') },
   bun: { download: { ...fromNpm(bunPackage, '1.5.0'), path: join('node_modules', bunPackage, 'bin/bun') } },
   deno: { download: { ...fromNpm(denoPackage, '2.9.6'), path: join('node_modules', denoPackage, 'deno') } },
+  /** A directory in which wrangler and its workerd, the runtime of Cloudflare Workers, resolve. */
+  wrangler: { download: fromNpm('wrangler', '4.173.1') },
   helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
   minio: { download: fromCondaForge('minio', 'minio-server', '2025.01.20.14.49.07') },
   'minio-client': { download: fromCondaForge('mc', 'minio-client', '2025.08.13.08.35.41') },

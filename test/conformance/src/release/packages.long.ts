@@ -12,13 +12,14 @@ import { packAll } from '../../../../scripts/release/pack.ts';
 import { must } from '@tidelog/base';
 import { ProcessCluster } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
-import { runClientFeatures } from '../support/client-features.ts';
+import { createSaslCluster, runClientFeatures, user } from '../support/client-features.ts';
 import { install, installWithTestTools, kafkajs, root, runIn } from '../support/installed-packages.ts';
 import { sameTypesProgram } from '../support/kafkajs-types-program.ts';
 import { requireTools } from '../support/requirements.ts';
 import { runProgram } from '../support/run-program.ts';
 import { runFile, runTestFile } from '../support/runtimes.ts';
 import { passedTestsIn, recipeCount, writeRecipes } from '../support/test-kit-recipes.ts';
+import { runWorkerTest } from '../support/workerd.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-packages-'));
 const project = join(directory, 'project');
@@ -219,6 +220,37 @@ describe.for(['node', 'bun', 'deno'] as const)('on %s', (runtime) => {
       'client true []\nkafkajs true []\nschemas true []\n',
     );
   });
+});
+
+test('both clients work in concurrent requests of a Cloudflare Worker', requireTools('wrangler'), async () => {
+  await using cluster = await createSaslCluster();
+  const options = { brokers: cluster.bootstrapBrokers, sasl: { mechanism: 'PLAIN', ...user } };
+  const worker = `
+    import { Kafka } from '@tidelog/client';
+    import { Kafka as KafkaJS } from '@tidelog/kafkajs';
+    const options = ${JSON.stringify(options)};
+    export default {
+      async fetch({ url }) {
+        const topic = new URL(url).pathname.slice(1);
+        const producer = new KafkaJS({ ...options, ssl: true, logLevel: 0 }).producer();
+        await producer.connect();
+        await producer.send({ topic, messages: [{ value: 'x' }] });
+        await producer.disconnect();
+        await using kafka = new Kafka({ ...options, tls: true });
+        const record = { value: 'x'.repeat(100_000) };
+        await kafka.producer({ compression: topic }).send(topic, record);
+        await kafka.producer({ transactionalId: topic }).transaction((one) => one.send(topic, record));
+        await kafka.queue('jobs').add({});
+        let count = 0;
+        for await (const _ of kafka.consumer({ group: topic, topics: [topic] })) if (++count === 3) break;
+        return new Response(topic + ' ' + count);
+      },
+      async test(_, { self }) {
+        const request = async (codec) => (await self.fetch('http://worker/' + codec)).text();
+        console.log((await Promise.all(['gzip', 'snappy', 'lz4', 'zstd'].map(request))).join());
+      },
+    };`;
+  expect(await runWorkerTest(project, worker)).toContain('gzip 3,snappy 3,lz4 3,zstd 3');
 });
 
 describe.for(['bun', 'deno'] as const)('on %s', (runtime) => {

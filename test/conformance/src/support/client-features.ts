@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
 import { testCa, testClient, testNode } from '@tidelog/base';
-import { createCluster } from '@tidelog/testing';
+import { createCluster, type TestCluster } from '@tidelog/testing';
 import type { Clusters } from '../programs/client-features.ts';
 import { runFile, type Runtime } from './runtimes.ts';
 import { signedToken, tokenAudience, tokenIssuer, tokenKeys } from './token-issuer.ts';
 
-const user = { username: 'alice', password: 'secret' };
+export const user = { username: 'alice', password: 'secret' };
 const tls = { ca: testCa, ...testClient };
 const scram = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 const plain = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
@@ -28,6 +28,12 @@ const securedSettings = {
   'sasl.oauthbearer.expected.issuer': tokenIssuer,
   'listener.name.plaintext.plain.sasl.jaas.config': `${plain} username="alice" password="secret" user_alice="secret";`,
 };
+
+/** Starts a cluster with TLS and SASL/PLAIN for `user`, which needs no client certificate. */
+export function createSaslCluster(): Promise<TestCluster> {
+  const overrides = { 'listener.name.plaintext.ssl.client.auth': 'none', 'sasl.enabled.mechanisms': 'PLAIN' };
+  return createCluster({ settings: { ...securedSettings, ...overrides } });
+}
 
 /** Returns the program's output. `project` is a directory in which the published packages are installed. */
 export async function runClientFeatures(runtime: Runtime, project: string): Promise<string> {
