@@ -71,6 +71,7 @@ export type { NewScramCredential, ScramUser } from './admin/users.ts';
 export type { Broker, Partition, Topic } from './cluster/core/cluster-image.ts';
 export type { RequestListener, RequestEvent } from './cluster/request-event.ts';
 export type { Prometheus } from './telemetry/metrics.ts';
+export type { OpenTelemetry } from './telemetry/open-telemetry.ts';
 export type { ProcessEvent, ProduceEvent } from './telemetry/tracing.ts';
 export { Consumer, type PartitionLag } from './consumer/consumer.ts';
 export type { BatchOptions } from './consumer/batch-collector.ts';

@@ -3,6 +3,7 @@ import { addressText, type Backoff, type Logger, type Millis, type TopicPartitio
 import type { ConnectionSecurity, Endpoint, RequestFor, SendOptions } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, InitProducerId, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
+import type { ClientTracing } from '../telemetry/open-telemetry.ts';
 import { AnyBroker, type Bootstrap } from './any-broker.ts';
 import { ConnectionPool, type ConnectionPurpose } from './connection-pool.ts';
 import { defaultBackoff } from './core/backoff.ts';
@@ -62,6 +63,8 @@ export interface ClusterOptions {
   readonly retryBackoffMaxMs?: Millis | undefined;
   /** Notified when each request is sent and when it completes. */
   readonly requestListener?: RequestListener | undefined;
+  /** Creates OpenTelemetry spans. */
+  readonly tracing?: ClientTracing | undefined;
   /** Counts the events that no request shows. */
   readonly metrics?: { onDeadLetter(group: string | undefined, topic: string): void } | undefined;
   /**
@@ -192,6 +195,8 @@ export class Cluster implements AsyncDisposable {
   readonly retryBackoffMs: Millis | undefined;
   /** The delays between retries (retry.backoff.ms and retry.backoff.max.ms). */
   readonly backoff: Backoff;
+  /** Creates OpenTelemetry spans. Undefined without the `tracing` option. */
+  readonly tracing: ClientTracing | undefined;
   readonly #options: ClusterOptions;
   readonly #connections: ConnectionPool;
   readonly #any: AnyBroker;
@@ -204,6 +209,7 @@ export class Cluster implements AsyncDisposable {
     const { world, logger, clientId, security = {}, bootstrap } = options;
     this.world = world;
     this.logger = logger;
+    this.tracing = options.tracing;
     this.#options = options;
     this.requestTimeoutMs = options.requestTimeoutMs ?? defaults.requestTimeoutMs;
     this.retryBackoffMs = options.retryBackoffMs;

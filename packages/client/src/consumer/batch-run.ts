@@ -166,7 +166,7 @@ export class BatchRun {
     if (messages.length === 0) return true;
     const call = this.#runtime.handlers.begin(lease);
     const batch = new HandledBatch(call, lease, messages);
-    await callHandler(call, (input) => this.#handler(input), batch, this.#runtime.options.group);
+    await callHandler(call, (input) => this.#handler(input), batch, this.#runtime.traceScope);
     return !batch.redelivers;
   }
 

@@ -143,8 +143,8 @@ export class HandlerRun {
   }
 
   #call(lease: RecordLease, message: AnyMessage): Promise<unknown> {
-    const { handlers, options } = this.#runtime;
-    return callHandler(handlers.begin(lease), this.#handler, message, options.group);
+    const { handlers, traceScope } = this.#runtime;
+    return callHandler(handlers.begin(lease), this.#handler, message, traceScope);
   }
 
   async #recover(lease: RecordLease, error: unknown): Promise<void> {

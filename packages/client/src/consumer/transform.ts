@@ -159,7 +159,7 @@ function decode<M>({ runtime }: Transform<M>, part: Part): Promise<M[]> {
 }
 
 async function handle<M extends Message<unknown, unknown>>(
-  { runtime, groupId, handler, stores }: Transform<M>,
+  { runtime, handler, stores }: Transform<M>,
   part: Part,
   messages: readonly M[],
   transaction: Transaction,
@@ -168,7 +168,7 @@ async function handle<M extends Message<unknown, unknown>>(
   const state = stores?.of(part.lease.buffer).begin();
   // The scope keeps a handler's `AsyncLocalStorage.enterWith` from reaching the next batch.
   const run = () => new AsyncResource('tidelog.batch').runInAsyncScope(() => handler(batch, transaction, state));
-  if (messages.length > 0) await callHandler(part.call, run, batch, groupId).finally(() => state?.seal());
+  if (messages.length > 0) await callHandler(part.call, run, batch, runtime.traceScope).finally(() => state?.seal());
   part.changes = state?.changes;
   if (runtime.slice.isOver) await runtime.slice.next();
 }

@@ -10,7 +10,7 @@ import { DeserializationError, RecordDecoder } from '../consumer/record-decoder.
 import { isCausedByClose, KafkaError } from '../kafka-error.ts';
 import type { MessageHeaders } from '../message-headers.ts';
 import type { TypedTopic } from '../serde/topic.ts';
-import { traceMessage } from '../telemetry/tracing.ts';
+import { traceMessage, type TraceScope } from '../telemetry/tracing.ts';
 import { wireDelayOf } from './core/due-time.ts';
 import { errorStack, errorText } from './core/error-text.ts';
 import { UnrecoverableError } from './core/job-errors.ts';
@@ -103,6 +103,7 @@ class RunningJob implements Job {
 export class JobRunner {
   readonly #options: JobRunnerOptions;
   readonly #source: RecordSource;
+  readonly #traceScope: TraceScope;
   readonly #decoder: RecordDecoder<Delivery>;
   /** All timeouts share one timer. */
   readonly #timeouts: Deadlines;
@@ -112,6 +113,7 @@ export class JobRunner {
     const { cluster, topic } = options;
     this.#options = options;
     this.#source = recordSourceOf(topic, 0);
+    this.#traceScope = { group: topic.name, tracing: cluster.tracing };
     this.#decoder = new RecordDecoder(cluster, { isWanted: (delivery) => this.#isWanted(delivery) });
     this.#timeouts = new Deadlines(cluster.world, { keepTimerUntilClose: true });
     this.problems = new ProblemList(cluster.world);
@@ -123,7 +125,7 @@ export class JobRunner {
    * toward `timeoutMs`.
    */
   async run(delivery: Delivery): Promise<RunResult> {
-    const { timeoutMs = Infinity, handler, topic, cluster, keepsCompleted } = this.#options;
+    const { timeoutMs = Infinity, handler, cluster, keepsCompleted } = this.#options;
     const { token, record } = delivery;
     const job = new RunningJob(delivery, this.#options);
     if (!this.#isWanted(delivery)) return { job, report: { token, outcome: JobOutcome.RELEASE } };
@@ -136,7 +138,7 @@ export class JobRunner {
       const call = () => (timeoutMs === Infinity ? handler(job) : this.#limit(handler(job), timeoutMs, job, delivery));
       // The scope keeps a handler's `AsyncLocalStorage.enterWith` from reaching the next job.
       const scope = new AsyncResource('tidelog.job');
-      const returnValue = await scope.runInAsyncScope(() => traceMessage(call, message, topic.name));
+      const returnValue = await scope.runInAsyncScope(() => traceMessage(call, message, this.#traceScope));
       this.problems.onSucceeded('The handler');
       const report = { token, outcome: JobOutcome.COMPLETE, durationMs: elapsedMs() };
       return { job, returnValue, report: keepsCompleted() ? { ...report, ...encodeReturnValue(returnValue) } : report };

@@ -96,13 +96,13 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     checkOptions('run', options, { concurrency: true });
     checkInteger('concurrency', options.concurrency, 1);
     const { concurrency = 1 } = options;
-    const { group } = this.#options;
+    const traceScope = { group: this.#options.group, tracing: this.#cluster.tracing };
     const handle = async (delivery: Delivery): Promise<void> => {
       try {
         const decoded = this.#decode(delivery);
         const message = decoded instanceof Promise ? await decoded : decoded;
         if (message === undefined) return;
-        await traceMessage(handler, message, group);
+        await traceMessage(handler, message, traceScope);
         this.#problems.onSucceeded('The handler');
         this.#acknowledgeImplicitly(delivery, 'accept');
       } catch (error) {

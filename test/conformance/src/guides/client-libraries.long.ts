@@ -98,18 +98,16 @@ test("pino receives the client's log", async () => {
 });
 
 test('the OpenTelemetry API propagates a trace to the handler', async () => {
-  const send = `
-    await trace.getTracer('shop').startActiveSpan('order', () => {
-      handle();
-      return producer.send('traced', { value: 'a' });
-    });`;
   const output = await runModule(`
-    import { context, propagation, trace } from '@opentelemetry/api';
     import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
+    ${codeBlocks(page, 'Tracing', 'js')[0]}
     new NodeTracerProvider().register();
-    const handle = () => console.log(trace.getSpanContext(context.active()).traceId);
-    const consumer = kafka.consumer({ topics: ['traced'], stopAtEnd: true });
-    ${codeBlocks(page, 'Tracing', 'js')[0].replace('await consumer.run', `${send}$&`)}`);
+    const handle = () => console.log(tracing.trace.getActiveSpan().spanContext().traceId);
+    await tracing.trace.getTracer('shop').startActiveSpan('order', () => {
+      handle();
+      return traced.producer().send('traced', { value: 'a' });
+    });
+    await traced.consumer({ topics: ['traced'], stopAtEnd: true }).run(handle);`);
   expect(output).toMatch(/^(\w{32})\n\1\n$/);
 });
 
