@@ -13,6 +13,7 @@ interface Example {
 }
 
 const main = ['node', 'main.ts'];
+const tests = ['vitest', 'run'];
 const examples: Readonly<Record<string, Example>> = {
   'producer-consumer': { command: main },
   'exactly-once': { command: main },
@@ -20,9 +21,12 @@ const examples: Readonly<Record<string, Example>> = {
   'job-queue': { command: main },
   nestjs: { command: ['node', '--import', 'tsx', 'main.ts'] },
   // Debian's pg_virtualenv runs a command with a temporary PostgreSQL server.
-  outbox: { command: process.env['DATABASE_URL'] === undefined ? ['pg_virtualenv', '-t', ...main] : main },
+  'order-service': {
+    command: process.env['PGHOST'] === undefined ? ['pg_virtualenv', '-t', ...tests] : tests,
+    hasCluster: true,
+  },
   'browser-push': { command: main },
-  'application-tests': { command: ['vitest', 'run'], hasCluster: true },
+  'application-tests': { command: tests, hasCluster: true },
   'secured-cluster': { command: main, hasCluster: true },
 };
 

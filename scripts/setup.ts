@@ -5,7 +5,7 @@ import { findTool, isDownloadPending, missingPrograms, toolNames, type ToolName 
 
 const help = `Installs the third-party tools that the tests use. Without them, those tests are skipped.
 
-npm run setup            the tools for test:ci: kcat, Java and Apache Kafka, Chromium, Prometheus, Python and Go
+npm run setup            the tools for test:ci: kcat, Java, Kafka, Chromium, PostgreSQL, Prometheus, Python and Go
 npm run setup -- --all   also the tools for the long tests
 
 As root on Debian or Ubuntu, it installs system packages with apt-get. Otherwise, it prints what to install.
@@ -33,7 +33,6 @@ const forLongTestsOnly: readonly ToolName[] = [
   'minio-client',
   'monitoring-schemas',
   'nginx',
-  'postgres',
   'qemu-arm64',
   'rclone',
   'seaweedfs',

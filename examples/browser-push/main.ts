@@ -11,7 +11,7 @@ const page = `<!doctype html><title>Prices</title><h1>Prices</h1><pre id="log"><
 
 const prices = topic('prices', { value: string });
 await using kafka = new Kafka(process.env['KAFKA_BOOTSTRAP_SERVERS'] ?? 'localhost:9092');
-if (!(await kafka.admin.listTopics()).includes('prices')) await kafka.admin.createTopics({ prices: { partitions: 1 } });
+await kafka.admin.createTopics({ prices: { partitions: 1 } }, { ifNotExists: true });
 
 async function streamEvents(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const lastId = Number(request.headers['last-event-id']);

@@ -53,6 +53,7 @@ export type { DelegationToken, DescribeTokensOptions, NewDelegationToken, TokenP
 export type {
   ConfigValue,
   CreatedTopic,
+  CreatePartitionsOptions,
   CreateTopicsOptions,
   ListTopicsOptions,
   NewPartitions,

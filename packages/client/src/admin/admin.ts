@@ -62,8 +62,8 @@ export class Admin {
   /**
    * Creates topics, then waits up to 5 seconds for them to appear in the client's metadata.
    *
-   * @throws {ItemsFailedError} `TOPIC_ALREADY_EXISTS`, `INVALID_TOPIC_EXCEPTION`, `INVALID_PARTITIONS`,
-   * `INVALID_REPLICATION_FACTOR`, `INVALID_REPLICA_ASSIGNMENT` or `INVALID_CONFIG`, by topic.
+   * @throws {ItemsFailedError} `TOPIC_ALREADY_EXISTS` without `ifNotExists`, `INVALID_TOPIC_EXCEPTION`,
+   * `INVALID_PARTITIONS`, `INVALID_REPLICATION_FACTOR`, `INVALID_REPLICA_ASSIGNMENT` or `INVALID_CONFIG`, by topic.
    * @throws {KafkaError} `INVALID_ARGUMENT` if a count or a broker ID is not an integer. Nothing is created then.
    * @example
    * ```ts
@@ -97,7 +97,7 @@ export class Admin {
    */
   createPartitions(
     counts: Readonly<Record<string, topics.NewPartitions>>,
-    options: topics.CreateTopicsOptions = {},
+    options: topics.CreatePartitionsOptions = {},
   ): Promise<void> {
     return topics.createPartitions(this.#cluster, counts, options);
   }

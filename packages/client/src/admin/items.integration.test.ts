@@ -66,3 +66,11 @@ test('an unavailable leader fails only its own partitions', async () => {
   expect(results).toEqual({ orders: { 0: 0 } });
   expect(failures).toMatchObject({ 'orders-1': { retriable: true } });
 });
+
+test('ifNotExists skips existing topics, but hides no other error', async () => {
+  const { admin } = shared.kafka;
+  await admin.createTopics({ existing: {} });
+  const topics = { existing: {}, added: {}, 'in valid': {} };
+  const { results, failures } = await settle(admin.createTopics(topics, { ifNotExists: true }));
+  expect([Object.keys(results), Object.keys(failures)]).toEqual([['added'], ['in valid']]);
+});

@@ -73,13 +73,22 @@ export interface ListTopicsOptions extends AdminOptions {
   readonly internal?: boolean | undefined;
 }
 
-/** Options for `Admin.createTopics` and `Admin.createPartitions`. */
-export interface CreateTopicsOptions extends AdminOptions {
+/** Options for `Admin.createPartitions`. */
+export interface CreatePartitionsOptions extends AdminOptions {
   /**
    * Validates the request without creating anything.
    * @defaultValue `false`
    */
   readonly validateOnly?: boolean | undefined;
+}
+
+/** Options for `Admin.createTopics`. */
+export interface CreateTopicsOptions extends CreatePartitionsOptions {
+  /**
+   * Skips the topics that already exist, even if their settings differ, and omits them from the result.
+   * @defaultValue `false`
+   */
+  readonly ifNotExists?: boolean | undefined;
 }
 
 /** A topic whose partitions include their eligible leader replicas (ELR, KIP-966). */
@@ -113,7 +122,7 @@ function checkAssignment(action: string, assignment: unknown): void {
 export async function createTopics(
   cluster: Cluster,
   topics: Readonly<Record<string, NewTopic>>,
-  { validateOnly = false, ...options }: CreateTopicsOptions,
+  { validateOnly = false, ifNotExists = false, ...options }: CreateTopicsOptions,
 ): Promise<Record<string, CreatedTopic>> {
   const optionNames = { partitions: true, replicationFactor: true, assignment: true, config: true } as const;
   for (const topic of Object.values(topics)) checkOptions<NewTopic>('topic', { ...topic }, optionNames);
@@ -140,7 +149,10 @@ export async function createTopics(
       result: { topicId: one.topicId, partitions: one.numPartitions, replicationFactor: one.replicationFactor },
     }));
   });
-  const created = unwrap(await runBatch(cluster, batch, options), asRecord);
+  const outcome = await runBatch(cluster, batch, options);
+  for (const [name, { code }] of outcome.failures)
+    if (ifNotExists && code === 'TOPIC_ALREADY_EXISTS') outcome.failures.delete(name);
+  const created = unwrap(outcome, asRecord);
   if (!validateOnly) await awaitPropagation(cluster, Object.keys(topics), (topic) => topic !== undefined, options);
   return created;
 }
@@ -180,7 +192,7 @@ export async function deleteTopicById(
 export async function createPartitions(
   cluster: Cluster,
   wanted: Readonly<Record<string, NewPartitions>>,
-  { validateOnly = false, ...options }: CreateTopicsOptions,
+  { validateOnly = false, ...options }: CreatePartitionsOptions,
 ): Promise<void> {
   const requestOf = (name: string) => {
     const value = wanted[name] ?? 0;

@@ -1,7 +1,11 @@
-/** Runs the applications in examples/. Those that need PostgreSQL or a large install are in examples.long.ts. */
+/** Runs the applications in examples/. Those that need a large install are in examples.long.ts. */
 import { once } from 'node:events';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryRoot } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect, onTestFinished, test } from 'vitest';
+import { requireTools } from '../support/requirements.ts';
 import { runExample, startExample } from '../support/run-example.ts';
 
 test('producer-consumer', async () => {
@@ -37,6 +41,18 @@ test('job-queue', async () => {
     'sent to bob@example.com in attempt 2',
     'welcome-alice is already in the queue',
   ]);
+});
+
+test('order-service', requireTools('postgres'), async () => {
+  expect(await runExample('order-service', { NO_COLOR: '1' })).toContain('4 passed (4)');
+});
+
+test('the service guide quotes the code of order-service', () => {
+  const read = (file: string) => readFileSync(join(repositoryRoot, file), 'utf8').replace(/^(?: +|export )/gm, '');
+  const code = globSync('examples/order-service/*.ts', { cwd: repositoryRoot }).map(read).join('');
+  const blocks = [...read('docs/develop/building-a-service.md').matchAll(/^```ts\n(.*?)^```/gms)];
+  expect(blocks).not.toEqual([]);
+  for (const [, block] of blocks) expect(code).toContain(block);
 });
 
 test('browser-push', async () => {

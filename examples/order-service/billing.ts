@@ -1,0 +1,32 @@
+import type { Kafka, Message } from '@tidelog/client';
+import { DatabaseError, type Pool } from 'pg';
+import { deadLetter, orders, replays, type Order } from './topics.ts';
+
+async function bill(pool: Pool, { value, headers }: Message<string, Order>): Promise<void> {
+  await pool.query(
+    `WITH unseen AS (INSERT INTO inbox VALUES ($1) ON CONFLICT DO NOTHING RETURNING event_id)
+     INSERT INTO invoices SELECT $2, (SELECT cents FROM prices WHERE item = $3) FROM unseen`,
+    [headers.get('event-id'), value.id, value.item],
+  );
+}
+
+export function startBilling(kafka: Kafka, pool: Pool) {
+  const consumer = kafka.consumer({ group: 'billing', topics: [orders, replays] });
+  const running = consumer.run((message) => bill(pool, message), {
+    concurrency: 4,
+    attempts: Infinity,
+    // The SQLSTATE classes 22 and 23 mean invalid data, such as an item without a price.
+    retryIf: (error) => !(error instanceof DatabaseError && /^2[23]/.test(error.code ?? '')),
+    deadLetter,
+  });
+  return { consumer, running };
+}
+
+export async function replayDeadLetters(kafka: Kafka): Promise<void> {
+  await using producer = kafka.producer();
+  await using consumer = kafka.consumer({ group: 'billing-replay', topics: [deadLetter], stopAtEnd: true });
+  await consumer.run(async ({ key, value, headers }) => {
+    const original = [...headers].filter(([name]) => !name.startsWith('dead-letter-'));
+    await producer.send(replays.name, { key, value, headers: original });
+  });
+}

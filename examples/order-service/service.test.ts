@@ -1,0 +1,94 @@
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Kafka } from '@tidelog/client';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import { Client } from 'pg';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { replayDeadLetters } from './billing.ts';
+import { startService } from './service.ts';
+import { deadLetter } from './topics.ts';
+
+const patiently = { timeout: 100_000 };
+let cluster: TestCluster;
+let database: Client;
+
+/** Gives each test its own cluster and database schema. */
+beforeEach(async () => {
+  const schema = `test_${randomUUID().slice(0, 8)}`;
+  process.env['PGOPTIONS'] = `-c search_path=${schema}`;
+  cluster = await createCluster({ waitTimeoutMs: patiently.timeout });
+  database = new Client();
+  await database.connect();
+  await database.query(`CREATE SCHEMA ${schema}`);
+  await database.query(readFileSync(join(import.meta.dirname, 'schema.sql'), 'utf8'));
+  await database.query("INSERT INTO prices VALUES ('pizza', 900)");
+  return async () => {
+    await database.query(`DROP SCHEMA ${schema} CASCADE`);
+    await Promise.all([database.end(), cluster.close()]);
+  };
+});
+
+async function order(url: string, id: string, item = 'pizza'): Promise<void> {
+  const request = {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ id, item }),
+  };
+  expect((await fetch(`${url}/orders`, request)).status).toBe(202);
+}
+
+async function invoices(): Promise<string[]> {
+  const { rows } = await database.query<{ order_id: string }>('SELECT order_id FROM invoices ORDER BY 1');
+  return rows.map((row) => row.order_id);
+}
+
+test('accepts an order while the broker is down, and bills it afterward', async () => {
+  await using service = await startService(cluster.bootstrap, 0);
+  cluster.kill(1);
+  await order(service.url, 'o-1');
+  await cluster.restart(1);
+  await expect.poll(invoices, patiently).toEqual(['o-1']);
+});
+
+test('exits on SIGTERM, and bills no order twice if its successor receives them again', async () => {
+  const env = { ...process.env, KAFKA_BOOTSTRAP_SERVERS: cluster.bootstrap, PORT: '0' };
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'main.ts')], { env });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  const url = String(await once(child.stdout, 'data')).trim();
+  for (const id of ['o-1', 'o-1', 'o-2']) await order(url, id);
+  await expect.poll(invoices, patiently).toEqual(['o-1', 'o-2']);
+  child.kill('SIGTERM');
+  expect(await once(child, 'exit')).toEqual([0, null]);
+
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: 'earliest' });
+  await using _ = await startService(cluster.bootstrap, 0);
+  await cluster.waitForGroup('billing');
+  expect(await invoices()).toEqual(['o-1', 'o-2']);
+});
+
+test('replays a dead letter only to the group that failed', async () => {
+  await using service = await startService(cluster.bootstrap, 0);
+  await order(service.url, 'o-1', 'salad');
+  await cluster.waitForRecords(deadLetter, { count: 1 });
+  await database.query("INSERT INTO prices VALUES ('salad', 650)");
+  await using kafka = new Kafka(cluster.bootstrap);
+  await replayDeadLetters(kafka);
+  await expect.poll(invoices, patiently).toEqual(['o-1']);
+  expect(await cluster.records('orders')).toHaveLength(1);
+});
+
+test('reports a database failure, and dead-letters nothing because of it', async () => {
+  await using service = await startService(cluster.bootstrap, 0);
+  const health = async () => await (await fetch(`${service.url}/health`)).text();
+  await database.query('ALTER TABLE invoices RENAME TO unavailable');
+  await order(service.url, 'o-1');
+  await expect.poll(health, patiently).toMatch(/The handler has failed.*invoices/);
+  await database.query('ALTER TABLE unavailable RENAME TO invoices');
+  await expect.poll(invoices, patiently).toEqual(['o-1']);
+  await expect.poll(health, patiently).toBe('{"problems":[]}');
+  expect(await cluster.records(deadLetter)).toEqual([]);
+});

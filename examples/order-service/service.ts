@@ -1,0 +1,53 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as tracing from '@opentelemetry/api';
+import { Kafka } from '@tidelog/client';
+import Fastify from 'fastify';
+import { Pool } from 'pg';
+import { startBilling } from './billing.ts';
+import { outboxProblems, placeOrder, publishOutbox } from './outbox.ts';
+import { createTopics, Order } from './topics.ts';
+
+export async function startService(brokers: string, port: number) {
+  const app = Fastify({ logger: { level: 'warn' } });
+  const kafka = new Kafka({ brokers, logger: app.log, tracing });
+  const pool = new Pool({ connectionTimeoutMillis: 5000, query_timeout: 10_000 });
+  // Without these listeners, a lost database connection would crash the process.
+  const onLost = (err: Error): void => app.log.warn({ err }, 'lost a database connection');
+  pool.on('error', onLost).on('connect', (connection) => connection.on('error', onLost));
+  await createTopics(kafka);
+
+  app.post('/orders', async (request, reply) => {
+    const order = Order.safeParse(request.body);
+    if (!order.success) return await reply.code(400).send(order.error.issues);
+    await placeOrder(pool, order.data);
+    return await reply.code(202).send();
+  });
+
+  app.get('/health', async (_, reply) => {
+    const problems = [...billing.consumer.health().problems, ...(await outboxProblems(pool))];
+    return await reply.code(problems.length === 0 ? 200 : 503).send({ problems });
+  });
+
+  const url = await app.listen({ port });
+  const stopping = new AbortController();
+  const billing = startBilling(kafka, pool);
+  const relaying = relay();
+
+  async function relay(): Promise<void> {
+    const producer = kafka.producer();
+    while (!stopping.signal.aborted) {
+      await publishOutbox(pool, producer, stopping.signal).catch((err: unknown) => {
+        if (!stopping.signal.aborted) app.log.warn({ err }, 'cannot publish the outbox; retrying');
+      });
+      await sleep(200);
+    }
+  }
+
+  async function close(): Promise<void> {
+    stopping.abort();
+    await Promise.all([app.close(), relaying, kafka.close()]);
+    await pool.end();
+  }
+
+  return { url, running: billing.running, [Symbol.asyncDispose]: close };
+}
