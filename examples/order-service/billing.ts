@@ -1,6 +1,7 @@
 import type { Kafka, Message } from '@tidelog/client';
 import { DatabaseError, type Pool } from 'pg';
-import { deadLetter, orders, replays, type Order } from './topics.ts';
+import type { Order } from './order.ts';
+import { deadLetter, orders, replays } from './topics.ts';
 
 async function bill(pool: Pool, { value, headers }: Message<string, Order>): Promise<void> {
   await pool.query(
@@ -10,13 +11,17 @@ async function bill(pool: Pool, { value, headers }: Message<string, Order>): Pro
   );
 }
 
+/** The SQLSTATE classes 22 and 23 mean invalid data, such as an item without a price. */
+function isInvalidData(error: unknown): boolean {
+  return error instanceof DatabaseError && /^2[23]/.test(error.code ?? '');
+}
+
 export function startBilling(kafka: Kafka, pool: Pool) {
   const consumer = kafka.consumer({ group: 'billing', topics: [orders, replays] });
   const running = consumer.run((message) => bill(pool, message), {
     concurrency: 4,
     attempts: Infinity,
-    // The SQLSTATE classes 22 and 23 mean invalid data, such as an item without a price.
-    retryIf: (error) => !(error instanceof DatabaseError && /^2[23]/.test(error.code ?? '')),
+    retryIf: (error) => !isInvalidData(error),
     deadLetter,
   });
   return { consumer, running };

@@ -2,7 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { context, propagation } from '@opentelemetry/api';
 import type { Producer } from '@tidelog/client';
 import type { Pool } from 'pg';
-import { orders, type Order } from './topics.ts';
+import type { Order } from './order.ts';
+import { orders } from './topics.ts';
 
 interface OutboxRow {
   readonly id: string;

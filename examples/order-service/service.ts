@@ -4,8 +4,9 @@ import { Kafka } from '@tidelog/client';
 import Fastify from 'fastify';
 import { Pool } from 'pg';
 import { startBilling } from './billing.ts';
+import { orderSchema } from './order.ts';
 import { outboxProblems, placeOrder, publishOutbox } from './outbox.ts';
-import { createTopics, Order } from './topics.ts';
+import { createTopics } from './topics.ts';
 
 export async function startService(brokers: string, port: number) {
   const app = Fastify({ logger: { level: 'warn' } });
@@ -17,7 +18,7 @@ export async function startService(brokers: string, port: number) {
   await createTopics(kafka);
 
   app.post('/orders', async (request, reply) => {
-    const order = Order.safeParse(request.body);
+    const order = orderSchema.safeParse(request.body);
     if (!order.success) return await reply.code(400).send(order.error.issues);
     await placeOrder(pool, order.data);
     return await reply.code(202).send();

@@ -1,11 +1,8 @@
 import { string, topic, type Kafka } from '@tidelog/client';
-import { z } from 'zod';
+import { orderSchema } from './order.ts';
 
-export const Order = z.object({ id: z.string().max(100), item: z.string().max(100) });
-export type Order = z.infer<typeof Order>;
-
-export const orders = topic('orders', { key: string, value: Order });
-export const replays = topic('orders.billing.replay', { key: string, value: Order });
+export const orders = topic('orders', { key: string, value: orderSchema });
+export const replays = topic('orders.billing.replay', { key: string, value: orderSchema });
 export const deadLetter = 'orders.billing.failed';
 
 export async function createTopics(kafka: Kafka): Promise<void> {

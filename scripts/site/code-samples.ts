@@ -94,10 +94,11 @@ function withoutImports(code: string, prefix: string): [body: string, imports: s
   const imports: string[] = [];
   const body = code
     .replaceAll(
-      /^import (type )?(\{[^}]*\}|\w+) from ('.*');/gm,
+      /^import (type )?(\{[^}]*\}|(?:\* as )?\w+) from ('.*');/gm,
       (whole, isType: string | undefined, names: string, from: string) => {
         const module = `${prefix}_${imports.length}`;
         imports.push(`import * as ${module} from ${from};`);
+        if (names.startsWith('* as ')) return `const ${names.slice('* as '.length)} = ${module};`;
         const bindings = names.startsWith('{') ? names.slice(1, -1).split(',') : [`default as ${names}`];
         const aliases = bindings
           .map((binding) => binding.trim())
