@@ -10,7 +10,7 @@ import { expect, test } from 'vitest';
 
 const followers = [2, 3, 4];
 const replicaLagTimeMaxMs = 10;
-const brokers = { isEligible: () => true, isAlive: () => true, epochOf: () => 1 };
+const brokers = { isEligible: () => true, isAlive: () => true, epochOf: () => 1, rackOf: () => undefined };
 const options = { localId: 1, localEpoch: () => 1, mayLead: () => true, brokers, replicaLagTimeMaxMs };
 const without = (ids: readonly number[], removed: readonly number[]) => ids.filter((id) => !removed.includes(id));
 
