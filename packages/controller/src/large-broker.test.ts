@@ -59,7 +59,7 @@ afterEach(() => {
   expect(harness.fatal).toEqual([]);
 });
 
-test('a retried registration appends its next batch only after a commit, and serves other brokers meanwhile', async () => {
+test('a retried registration appends one batch per commit, and other brokers are served meanwhile', async () => {
   await fence();
   for (let attempt = 0; attempt < 3; attempt++) void harness.register(1, newIncarnation);
   await setImmediate();

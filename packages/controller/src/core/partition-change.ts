@@ -136,7 +136,7 @@ function updateElr(next: NextState, options: PartitionChangeOptions): void {
   );
 }
 
-/** Must agree with the leader's `hasEnoughReplicas`. Adding replicas do not raise the minimum, or a move would block writes. */
+/** Must agree with the leader's `hasEnoughReplicas`. Counting the adding replicas would block writes in a move. */
 function meetsMinIsr(next: NextState, options: PartitionChangeOptions): boolean {
   const replicationFactor = next.replicas.length - next.adding.length;
   return next.isr.length > 0 && next.isr.length >= Math.min(options.minInSyncReplicas, replicationFactor);

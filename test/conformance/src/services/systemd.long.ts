@@ -48,14 +48,17 @@ test('a node is installed, restarted, upgraded, mirrored and restored under syst
   await host.run('rm -r /opt/tidelog/0.1.0');
   await host.waitFor(`${usesRegistry}; ${hasOrders()}`);
 
-  const central = { listeners: 'PLAINTEXT://localhost:19092,CONTROLLER://localhost:19093', 'log.dirs': '/central' };
-  host.write('central.properties', formatProperties({ ...central, 'http.listeners': '', 'admin.listeners': '' }));
+  const central = {
+    listeners: 'PLAINTEXT://localhost:19092,CONTROLLER://localhost:19093',
+    'log.dirs': '/var/lib/tidelog-4',
+  };
+  host.write('root/4.properties', formatProperties({ ...central, 'http.listeners': '', 'admin.listeners': '' }));
   host.write('etc/tidelog/mirror.env', 'MIRROR_OPTIONS=--from localhost:9092 --to localhost:19092 --topic orders');
-  await host.run('systemd-run --unit central tidelog server /central.properties');
+  await host.run(codeBlocks('docs/operate/growing.md', 'Several brokers under systemd')[0]);
   await host.waitFor('tidelog topics create orders --bootstrap-server localhost:19092');
   await host.run('cp deploy/systemd/tidelog-mirror.service /etc/systemd/system; systemctl start tidelog-mirror');
   await host.waitFor(hasOrders(19092));
-  await host.run('systemctl stop tidelog-mirror; systemctl stop central');
+  await host.run('systemctl stop tidelog-mirror; systemctl stop tidelog@4');
 
   const config = '-c /etc/tidelog/server.properties';
   await host.waitFor(`tidelog remote verify ${config} --json | jq -e '.consistentAt > ${Date.now()}'`);

@@ -66,8 +66,8 @@ export function checkRackStop(redundancy: Redundancy, nodeIds: readonly number[]
   const unplaced = quorum.inSync.filter((id) => !racks.has(id));
   if (unplaced.length === 0 || quorum.members.some((id) => nodeIds.includes(id))) return checkStop(redundancy, nodeIds);
   const { obstacles, warnings } = checkStop(redundancy, [...nodeIds, ...unplaced.slice(0, 1)]);
-  const assumption = `this assumes that at most one of the controllers ${unplaced.join(', ')} is in the rack: pass their IDs if more are`;
-  return { obstacles, warnings: [assumption, ...warnings] };
+  const assumption = `this assumes that at most one of the controllers ${unplaced.join(', ')} is in the rack`;
+  return { obstacles, warnings: [`${assumption}: pass their IDs if more are`, ...warnings] };
 }
 
 export function checkRemoval({ quorum, partitions }: Redundancy, nodeIds: readonly number[]): SafetyCheck {

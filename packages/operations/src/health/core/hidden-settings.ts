@@ -14,7 +14,7 @@ export function hiddenSettingFindings(reports: readonly NodeReport[]): Finding[]
         'node',
         same.map(({ nodeId }) => nodeId),
       );
-      const problem = `The cluster's dynamic default ${key}=${value} overrides ${ignored} in the configuration of ${nodes}.`;
+      const problem = `The dynamic default ${key}=${value} overrides ${ignored} in the configuration of ${nodes}.`;
       // A cluster stores this default at its first start, so one that has grown from a single node still has 1.
       if (key === 'min.insync.replicas' && value === '1' && brokerCount > 2) {
         const risk = 'A write with acks=all can succeed with one replica, whose failure then stops the partition.';

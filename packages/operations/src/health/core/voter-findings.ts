@@ -13,7 +13,8 @@ export function voterFindings(examination: Examination, ofNodes: readonly Findin
     examination.reports.find(({ nodeId }) => nodeId === leaderId) ?? voters.find(({ id }) => id === leaderId)?.disks;
   const lagging = leader?.laggingVoters ?? [];
   const majority = Math.floor(voters.length / 2) + 1;
-  const risk = `Only ${voters.length - lagging.length} of ${counted(voters.length, 'voter')} work, and the quorum needs ${majority}.`;
+  const working = voters.length - lagging.length;
+  const risk = `Only ${working} of ${counted(voters.length, 'voter')} work, and the quorum needs ${majority}.`;
   return voters.flatMap((voter) => {
     const { id: nodeId } = voter;
     const lag = lagging.find(({ id }) => id === nodeId);
@@ -29,6 +30,7 @@ export function voterFindings(examination: Examination, ofNodes: readonly Findin
 function replacementAdvice({ id, address }: Peer, { directoryId, newDirectoryId, listener }: LaggingVoter): string {
   const voter = `--controller-id ${id} --controller-directory-id`;
   const remove = `tidelog quorum remove-controller ${voter}=${directoryId}`;
-  const add = `tidelog quorum add-controller ${voter}=${newDirectoryId} --endpoint ${listener}://${addressText(address)}`;
+  const endpoint = `${listener}://${addressText(address)}`;
+  const add = `tidelog quorum add-controller ${voter}=${newDirectoryId} --endpoint ${endpoint}`;
   return `Run "${remove}", and then "${add}".`;
 }
