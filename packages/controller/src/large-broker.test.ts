@@ -64,7 +64,9 @@ test('a retried registration appends one batch per commit, and other brokers are
   for (let attempt = 0; attempt < 3; attempt++) void harness.register(1, newIncarnation);
   await setImmediate();
   expect(harness.quorum.uncommittedBatches).toBe(1);
-  await harness.bringUp(2);
+  const other = harness.register(2);
+  harness.quorum.commit();
+  expect(await other).toMatchObject({ errorCode: ErrorCode.NONE });
   expect(broker().epoch).toBe(oldEpoch);
 });
 
@@ -116,7 +118,7 @@ test.each(['slow fencing', 'unfencing'])('%s stops appending while the voters do
     void harness.heartbeat(1, oldEpoch);
   } else {
     harness.world.pass(499);
-    harness.world.workMs = 50;
+    harness.quorum.onAppend = () => harness.world.time.work(50);
   }
   for (let round = 0; round < 10; round++) {
     harness.world.pass(2);

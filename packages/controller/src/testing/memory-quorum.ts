@@ -28,6 +28,7 @@ export class MemoryQuorum {
   readonly #node: RaftNode;
   readonly snapshots: { readonly offset: number; readonly epoch: number; readonly values: readonly Buffer[] }[] = [];
   kraftVersion = 1;
+  onAppend: (() => void) | undefined;
   #committed = 0;
   #epoch = 0;
   #leads = false;
@@ -149,6 +150,7 @@ export class MemoryQuorum {
     };
     const node: Pick<RaftNode, UsedOfNode> = {
       append: (values, { epoch }) => {
+        this.onAppend?.();
         if (this.#leads && epoch === this.#epoch) return this.#add(values);
         throw new NotLeaderError({ leaderId: 2, leaderEpoch: this.#epoch, detail: 'not the leader' });
       },
