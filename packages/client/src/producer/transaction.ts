@@ -72,8 +72,17 @@ export class Transaction {
    *   `GROUP_AUTHORIZATION_FAILED`.
    */
   commitOffsets(groupId: string, offsets: readonly OffsetToCommit[], member?: ConsumerGroupMetadata): Promise<void> {
+    return this.commitOffsetsWith(groupId, offsets, (send) => send(member));
+  }
+
+  /** @internal Like `commitOffsets`, but `run` can retry or check the request. The transaction aborts if it rejects. */
+  commitOffsetsWith(
+    groupId: string,
+    offsets: readonly OffsetToCommit[],
+    run: (send: (member: ConsumerGroupMetadata | undefined) => Promise<void>) => Promise<void>,
+  ): Promise<void> {
     if (this.#isEnding) return this.#reject();
-    const commit = this.#follow(this.#options.transactions.commitOffsets(groupId, offsets, member));
+    const commit = this.#follow(run((member) => this.#options.transactions.commitOffsets(groupId, offsets, member)));
     this.#commits.push(commit);
     return commit;
   }

@@ -27,6 +27,15 @@ interface HandlerCall {
   hasLostPartition: boolean;
 }
 
+/** The default of both `rebalanceTimeout` and `transactionTimeout`. */
+const rejoinTimeoutMs = 60_000;
+const staleMemberErrors: ReadonlySet<string> = new Set([
+  'ILLEGAL_GENERATION',
+  'STALE_MEMBER_EPOCH',
+  'UNKNOWN_MEMBER_ID',
+  'REBALANCE_IN_PROGRESS',
+]);
+
 const members = new Set<Member>();
 /** The async context alone is not enough, because a timer that a handler has started keeps it after the call. */
 const runningCalls = new Set<HandlerCall>();
@@ -76,9 +85,20 @@ export async function commitAsOwner(
     const owners = [...members].filter((member) => isInGroup(member) && isOwner(member));
     return await commit(owners.length === 1 ? owners[0]?.consumer.groupMetadata : undefined);
   }
-  // A member that keeps its partitions can get a new epoch during the call.
-  const current = call.member.consumer.groupMetadata;
-  await commit(current?.memberId === call.identity?.memberId && isOwner(call.member) ? current : call.identity);
+  // A member that keeps its partitions can get a new epoch during the call, and the coordinator knows it first. Retry
+  // until the member has that epoch, or knows that it has lost the partition.
+  const deadline = cluster.retryDeadline({ timeoutMs: rejoinTimeoutMs });
+  for (;;) {
+    const current = call.member.consumer.groupMetadata;
+    try {
+      await commit(current?.memberId === call.identity?.memberId && isOwner(call.member) ? current : call.identity);
+      break;
+    } catch (error) {
+      deadline.recordFailure(error);
+      const isStale = error instanceof KafkaError && staleMemberErrors.has(error.code);
+      if (!isStale || call.hasLostPartition || !runningCalls.has(call) || !(await deadline.backOff())) throw error;
+    }
+  }
   // The coordinator accepts a member that has lost the partition and regained it, and that member reads the batch
   // again. A later loss is harmless: the offsets are now pending, so the next owner waits for the transaction.
   if (call.hasLostPartition) {

@@ -160,3 +160,21 @@ test.each([
     await expect.poll(() => outcomes).toEqual([expect.stringContaining(`lost ${topic}-0`), 'committed']);
   },
 );
+
+test('a transaction commits if the generation changes while its member keeps the partition', async () => {
+  const topic = 'retained';
+  const consumer = await consumerOf(topic, 1, { groupProtocol: 'cooperative' });
+  const producer = kafka.producer({ transactionalId: topic, idempotent: true });
+  await producer.connect();
+  onTestFinished(() => producer.disconnect());
+  using rejected = servers.intercept({ api: 'TxnOffsetCommit', group: topic, error: 'ILLEGAL_GENERATION', times: 2 });
+  const outcome = Promise.withResolvers<void>();
+  const commit = async (): Promise<void> => {
+    const transaction = await producer.transaction();
+    const topics = [{ topic, partitions: [{ partition: 0, offset: '1' }] }];
+    await transaction.sendOffsets({ consumerGroupId: topic, topics }).finally(() => transaction.commit());
+  };
+  await consumer.run({ autoCommit: false, eachMessage: () => commit().then(outcome.resolve, outcome.reject) });
+  await outcome.promise;
+  expect(rejected.requests).toHaveLength(2);
+});

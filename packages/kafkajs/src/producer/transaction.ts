@@ -82,11 +82,12 @@ export async function openTransaction(kafka: Kafka, producer: Producer, send: Se
   // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
   // that, because it does not know about a send that is still waiting for topic metadata.
   const sending = new Set<Promise<unknown>>();
-  const track = <T>(sent: Promise<T>): Promise<T> => {
-    sending.add(sent);
-    return sent.finally(() => sending.delete(sent));
-  };
-  const sendBatch = (batch: ProducerBatch) => whileActive(() => track(send(transaction, batch)));
+  const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
+    whileActive(() => {
+      const sent = send(transaction, batch);
+      sending.add(sent);
+      return sent.finally(() => sending.delete(sent));
+    });
   return {
     send: ({ topic, messages, compression }) => sendBatch({ topicMessages: [{ topic, messages }], compression }),
     sendBatch,
@@ -99,13 +100,11 @@ export async function openTransaction(kafka: Kafka, producer: Producer, send: Se
           metadata: metadata ?? undefined,
         }));
       });
-      await whileActive(() => {
-        const sent = commitAsOwner(kafka, { groupId, partitions: offsets }, (member) =>
-          transaction.commitOffsets(groupId, offsets, member),
-        );
-        sent.catch(transaction.fail);
-        return track(sent);
-      });
+      await whileActive(() =>
+        transaction.commitOffsetsWith(groupId, offsets, (commit) =>
+          commitAsOwner(kafka, { groupId, partitions: offsets }, commit),
+        ),
+      );
     },
     commit: () =>
       whileActive(async () => {
