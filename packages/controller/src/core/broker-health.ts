@@ -122,11 +122,15 @@ export class BrokerHealth {
     return this.#witnessesAmong(peers, now).length > peers.length / 2;
   }
 
-  /** Returns the IDs of those `brokers` that find themselves slow although their event loop is not busy. */
-  withSlowDisks(brokers: readonly BrokerImage[], now: Millis): number[] {
+  /** Returns the IDs of those `brokers` whose own disk or event loop shows this reason for a demotion. */
+  withSameStall(demotion: Demotion, brokers: readonly BrokerImage[], now: Millis): number[] {
+    const isAffected = ({ brokerId, slowBrokers, diskStalled, eventLoopStalled, eventLoopBusy }: Report): boolean => {
+      if (demotion === Demotion.EVENT_LOOP_STALLED) return eventLoopStalled;
+      return demotion === Demotion.DISK_STALLED && (diskStalled || (slowBrokers.includes(brokerId) && !eventLoopBusy));
+    };
     return brokers
       .flatMap((broker) => this.#reportOf(broker, now) ?? [])
-      .filter(({ brokerId, slowBrokers, eventLoopBusy }) => slowBrokers.includes(brokerId) && !eventLoopBusy)
+      .filter(isAffected)
       .map(({ brokerId }) => brokerId);
   }
 

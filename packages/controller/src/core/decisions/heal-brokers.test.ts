@@ -395,6 +395,8 @@ describe('failure domains', () => {
   it.each<[string, string, Heartbeats]>([
     ['all disks are stalled', 'abcabc', Object.fromEntries([1, 2, 3, 4, 5, 6].map((id) => [id, stalledDisk(id)]))],
     ['all disks in use are stalled', 'abcabcabc', { 1: stalledDisk(1), 2: stalledDisk(2), 3: stalledDisk(3) }],
+    ['the only two disks in use are stalled', 'abcabc', { 1: stalledDisk(1), 2: stalledDisk(2) }],
+    ['all event loops in use are stalled', 'abcabcabc', from([1, 2, 3], reporting({ eventLoopStalled: true }))],
     ['two racks are slow', 'abcabc', from([1, 2, 3, 4, 5, 6], accusing([1, 2, 4, 5]))],
     ['only one rack accuses a broker', 'abcabc', from([2, 5], accusing([1]))],
     [
@@ -406,6 +408,13 @@ describe('failure domains', () => {
     const cluster = new Cluster({}, inRacks(racks));
     cluster.run(60, heartbeats);
     expect(cluster.notices).toEqual([]);
+  });
+
+  it('demotes an unreachable broker while another rack is down', () => {
+    const cluster = sixBrokers();
+    cluster.run(11, from([3, 6], 'silent'));
+    cluster.run(1, { ...from([3, 6], 'silent'), ...from([2, 5], accusing([1])) });
+    expect(cluster.demoted).toEqual([1]);
   });
 
   it('does not let the brokers of a rack confirm their own recovery', () => {

@@ -12,13 +12,11 @@
  */
 import { shareStateTopic, transactionTopic } from '@tidelog/base';
 import { Demotion, demotionReasons, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
-import type { DecisionContext, PeriodicDecision } from '../decision.ts';
+import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
 import { planDemotedLeaders, topicsOf } from '../partition-changes.ts';
 import { minInSyncReplicas } from '../topic-settings.ts';
 import type { Topology } from '../topology.ts';
 
-/** The maximum number of partition changes per batch, so that a handover does not block the event loop. */
-const changesAtOnce = 500;
 /** The coordinators of these topics exchange requests with partition leaders, so all leaders must reach each other. */
 const interconnectedTopics = [transactionTopic, shareStateTopic];
 
@@ -54,7 +52,7 @@ export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
     return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
   }
   for (const broker of demoted) {
-    const records = planDemotedLeaders(context, { brokerId: broker.id, maxChanges: changesAtOnce });
+    const records = planDemotedLeaders(context, { brokerId: broker.id, maxChanges: changesPerBatch });
     if (records.length > 0) return { records, unfinished: true };
     // Such a broker cannot learn of its demotion, and gives clients outdated leaders. Fencing hides it from them.
     const isStale = (peers: BrokerImage[]): boolean => sessions.health.hasStaleMetadata(broker, peers, now);
@@ -90,10 +88,11 @@ function findFaulty(context: DecisionContext, trusted: readonly BrokerImage[]): 
   const suspects = health.suspects();
   for (const broker of trusted.filter((one) => suspects.has(one.id) && !isDemoted(one))) {
     for (const peers of topology.peerGroups(broker.id, trusted)) {
-      // Idle brokers look healthy, and can be a majority although the disks are slow everywhere.
-      if (!topology.canFailTogether(health.withSlowDisks(peers, context.now))) continue;
       const demotion = health.faultOf(broker, peers, (ids) => areEnoughAccusers(context, broker.id, ids), context.now);
-      if (demotion !== Demotion.NONE) return { broker, demotion };
+      if (demotion === Demotion.NONE) continue;
+      // Idle brokers look healthy, and can be a majority although every broker with traffic is slow.
+      const affected = [broker.id, ...health.withSameStall(demotion, trusted, context.now)];
+      if (topology.canFailTogether(affected)) return { broker, demotion };
     }
   }
   return undefined;
@@ -101,14 +100,16 @@ function findFaulty(context: DecisionContext, trusted: readonly BrokerImage[]): 
 
 /**
  * One accuser is not enough, because the fault could be its own. Nor are the accusers of one host or rack, unless the
- * broker has no independent followers elsewhere.
+ * broker has no active, independent followers elsewhere.
  */
 function areEnoughAccusers(context: DecisionContext, brokerId: number, accusers: readonly number[]): boolean {
   const topology = topologyOf(context);
   if (accusers.length < 2) return false;
   if (!topology.canFailTogether(accusers)) return true;
   const isElsewhere = (id: number): boolean =>
-    !topology.canFailTogether([brokerId, id]) && !topology.canFailTogether([...accusers, id]);
+    context.image.cluster.isActive(id) &&
+    !topology.canFailTogether([brokerId, id]) &&
+    !topology.canFailTogether([...accusers, id]);
   for (const { partitions } of topicsOf(context, context.index.topicsOn(brokerId))) {
     for (const { leader, replicas } of partitions.values()) {
       if (leader === brokerId && replicas.some(isElsewhere)) return false;
