@@ -12,6 +12,7 @@ test.each([
   ['max.connections=5', 'max.connections=6', '--delete-config max.connections'],
   ['unclean.leader.election.enable=TRUE', 'unclean.leader.election.enable=true', undefined],
   ['min.insync.replicas=2', 'min.insync.replicas=1', '--add-config min.insync.replicas=2'],
+  ['min.insync.replicas=1', 'min.insync.replicas=2', undefined],
   ['ssl.key.password=a', 'ssl.key.password=b', undefined],
 ])('the static %s with the dynamic default %s needs the change %s', (staticConfig, dynamic, change) => {
   const commands = hiddenSettings(parse(staticConfig), parse(dynamic)).map(({ command }) => command);

@@ -27,6 +27,8 @@ export function hiddenSettings(staticConfig: ConfigTexts, dynamicDefaults: Confi
     const parsed = parsedOrDefault(brokerDefinition(staticKey) ?? definition, staticValue);
     const converted = typeof parsed === 'number' && parsed > 0 ? parsed * factor : parsed;
     if (String(converted) === String(parsedOrDefault(definition, value))) return [];
+    // Raising this default is the only way to change it, and reverting that would reduce durability.
+    if (key === 'min.insync.replicas' && Number(value) > Number(staticValue)) return [];
     // Eligible leader replicas (KIP-966) require a dynamic default for this key.
     const change = key === 'min.insync.replicas' ? `--add-config ${key}=${staticValue}` : `--delete-config ${key}`;
     const command = `tidelog configs alter --entity-type brokers --entity-default ${change}`;

@@ -58,5 +58,10 @@ test('a rack may contain a controller whose rack is unknown', () => {
   expect(checkRackStop(cluster, [4, 5])).toEqual({ obstacles: [], warnings: [expect.stringContaining('1, 2, 3')] });
   const degraded = { ...cluster, quorum: { ...quorum, inSync: [1, 2] } };
   expect(checkRackStop(degraded, [4, 5]).obstacles).toEqual([expect.stringContaining('wait for node 3')]);
-  expect(checkRackStop(degraded, [3, 4, 5])).toEqual({ obstacles: [], warnings: [] });
+  expect(checkRackStop(degraded, [3, 4, 5])).toEqual({ obstacles: [], warnings: [expect.stringContaining('1, 2.')] });
+});
+
+test('stopping all replicas is unsafe, even for a partition without a spare replica', () => {
+  const partitions = [{ name: 'orders-0', members: [4, 5], inSync: [4, 5], required: 2 }];
+  expect(checkStop({ quorum, racks, brokers: [4, 5], partitions }, [4, 5]).obstacles).toHaveLength(1);
 });

@@ -39,7 +39,8 @@ export function checkStop({ quorum, partitions, brokers }: Redundancy, nodeIds: 
     const missing = others.filter((id) => !inSync.includes(id));
     if (!inSync.some((id) => nodeIds.includes(id)) || others.length - missing.length >= required) continue;
     const need = `${name} needs ${counted(required, 'replica')} in sync`;
-    if (members.length > required && others.length < required)
+    const wouldSurviveOneStop = members.length > required || (members.length > 1 && others.length === 0);
+    if (wouldSurviveOneStop && others.length < required)
       obstacles.push(`${need}, but only ${others.length} would remain: stop fewer nodes at a time`);
     else if (missing.length > 0) obstacles.push(`${need}: wait for node ${missing.join(' or ')}`);
     else warnings.push(`${name} has no spare replica and rejects writes while the node is stopped`);
@@ -63,11 +64,12 @@ export function nodesInRack({ racks }: Redundancy, rack: string): number[] {
  */
 export function checkRackStop(redundancy: Redundancy, nodeIds: readonly number[]): SafetyCheck {
   const { quorum, racks } = redundancy;
-  const unplaced = quorum.inSync.filter((id) => !racks.has(id));
-  if (unplaced.length === 0 || quorum.members.some((id) => nodeIds.includes(id))) return checkStop(redundancy, nodeIds);
-  const { obstacles, warnings } = checkStop(redundancy, [...nodeIds, ...unplaced.slice(0, 1)]);
-  const assumption = `this assumes that at most one of the controllers ${unplaced.join(', ')} is in the rack`;
-  return { obstacles, warnings: [`${assumption}: pass their IDs if more are`, ...warnings] };
+  const unplaced = quorum.inSync.filter((id) => !racks.has(id) && !nodeIds.includes(id));
+  if (unplaced.length === 0) return checkStop(redundancy, nodeIds);
+  const assumed = quorum.members.some((id) => nodeIds.includes(id)) ? [] : unplaced.slice(0, 1);
+  const { obstacles, warnings } = checkStop(redundancy, [...nodeIds, ...assumed]);
+  const unknown = `these controllers have no known rack: ${unplaced.join(', ')}. Pass the IDs of those in this rack`;
+  return { obstacles, warnings: [unknown, ...warnings] };
 }
 
 export function checkRemoval({ quorum, partitions }: Redundancy, nodeIds: readonly number[]): SafetyCheck {

@@ -584,3 +584,8 @@ test('a failing identity provider explains failed links only if the nodes authen
   expect(found(true)).toMatch(/^identity-provider: Node 1 .* the token request failed(?!.*network)/);
   expect(found(false)).toMatch(/^identity-provider.*network-partition/);
 });
+
+test('a default minimum ISR of 1 with three replicas is a note if no configuration file has more', () => {
+  const low = { ...metadata, settings: { ...settings, 'min.insync.replicas': 1 } };
+  expect(severitiesOf(report(1, { metadata: low }))).toEqual(['info low-redundancy']);
+});
