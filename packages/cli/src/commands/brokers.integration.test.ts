@@ -30,10 +30,10 @@ async function run(add: Parameters<typeof runCommand>[0], ...args: readonly stri
 
 const partitionsOf = (topic: string) => Array.from({ length: 6 }, (_, partition) => ({ topic, partition }));
 
-async function startAll(nodes: FormattedNodes, count: number): Promise<void> {
+async function startAll(nodes: FormattedNodes, count: number) {
   await nodes.format(1, '--standalone');
   for (let id = 2; id <= count; id++) await nodes.format(id, '--no-initial-controllers');
-  await Promise.all(Array.from({ length: count }, (_, i) => nodes.start(i + 1)));
+  return await Promise.all(Array.from({ length: count }, (_, i) => nodes.start(i + 1)));
 }
 
 test('draining moves all replicas off a broker, cordons it and loses no records', async () => {
@@ -73,7 +73,7 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
 
 test('drain fails without changes if too few brokers remain or the broker is unknown', async () => {
   await using nodes = await FormattedNodes.create(2);
-  await startAll(nodes, 2);
+  const [, second] = await startAll(nodes, 2);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
   await run(addTopics, 'topics', 'create', 'orders', '--replication-factor', '2', ...at);
   await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(
@@ -82,6 +82,12 @@ test('drain fails without changes if too few brokers remain or the broker is unk
   await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow(
     'unknown broker "7". Registered brokers: 1, 2',
   );
+  // A broker with replicas is known even if the cluster does not list it.
+  await second?.stop();
+  await using kafka = new Kafka(nodes.brokerAddress(1));
+  await kafka.admin.unregisterBroker(2);
+  await expect.poll(() => run(addBrokers, 'brokers', 'drain', '7', ...at).catch(String)).toMatch(/brokers: 1$/);
+  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow('orders-0 has 2 replicas');
 });
 
 test('a cluster grows from one broker to three with topics alter and brokers rebalance', async () => {
