@@ -66,6 +66,8 @@ const tidelogKeys = new Set([
   'sasl.users',
   'sasl.users.file',
   'sasl.node.user',
+  // Kafka defines this key only for clients.
+  'sasl.oauthbearer.header.urlencode',
   'sasl.jaas.file',
   'controller.quorum.majority.bootstrap.enable',
   'storage.format.on.start',

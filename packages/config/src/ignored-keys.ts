@@ -81,7 +81,7 @@ const reasons: readonly Reason[] = [
   },
   { why: 'Kerberos is not supported', keys: ['sasl.kerberos.*'] },
   {
-    why: 'OAuth tokens are retrieved only with client credentials and are refreshed automatically',
+    why: 'OAuth tokens come from client credentials or a file: URL, and are refreshed automatically',
     keys: [
       'sasl.oauthbearer.assertion.*',
       'sasl.oauthbearer.jwt.retriever.class',

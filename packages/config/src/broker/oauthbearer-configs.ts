@@ -63,6 +63,9 @@ export const oauthbearerConfigs = {
   'sasl.oauthbearer.expected.issuer': string(null, {
     doc: "Required value of a token's iss claim.",
   }),
+  'sasl.oauthbearer.header.urlencode': boolean(false, {
+    doc: 'Whether the client ID and secret are URL-encoded in the Authorization header of a token request.',
+  }),
   'sasl.oauthbearer.jwks.endpoint.refresh.ms': long(3_600_000, {
     doc: "Interval at which the issuer's JSON Web Key Set (JWKS) is reloaded.",
   }),

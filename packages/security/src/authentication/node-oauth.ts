@@ -1,5 +1,5 @@
 /** A node's use of its identity providers: the keys for its OAUTHBEARER listeners, and its own tokens. */
-import { errorMessage, getOrCreate, type Logger, type Millis, type World } from '@tidelog/base';
+import { errorMessage, getOrCreate, silentLogger, type Logger, type Millis, type World } from '@tidelog/base';
 import type { ConfigReader } from '@tidelog/config';
 import type { Token } from '../sasl/client-mechanisms.ts';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
@@ -61,7 +61,7 @@ export class NodeOAuth {
     const { reader } = this.#options;
     const source = getOrCreate(this.#tokenSources, listener, () =>
       tokenSourceOf(
-        (key) => reader.get(reader.saslKeyFor({ listener, mechanism }, key)) ?? undefined,
+        (key) => reader.get(reader.saslKeyFor({ listener, mechanism }, key))?.toString(),
         this.provider(listener),
       ),
     );
@@ -77,7 +77,7 @@ export class NodeOAuth {
     };
   }
 
-  /** Sends each request that the running node would send, for a dry run. */
+  /** Sends each request that the running node would send and validates its own tokens, for a dry run. */
   probe(): Promise<unknown>[] {
     const { reader, settings } = this.#options;
     const inbound = [...settings.inbound].filter(([, offered]) => offered.includes(mechanism));
@@ -85,7 +85,23 @@ export class NodeOAuth {
       const { keys } = await readKeys(reader, this.provider(listener), listener);
       if (keys.length === 0) throw new Error(`the JWKS of listener ${listener} has no keys`);
     });
-    return [...keySets, ...this.#tokenSources.values().map((source) => source())];
+    const tokens = Array.from(this.#tokenSources, async ([listener, source]) => {
+      const { value } = await source();
+      // A broker-only node does not have the controller's listener or its settings.
+      if (inbound.some(([name]) => name === listener)) await this.#checkOwnToken(listener, value);
+    });
+    return [...keySets, ...tokens];
+  }
+
+  /** If the keys cannot be loaded, rejects with that error, because the token may be valid. */
+  async #checkOwnToken(listener: string, token: string): Promise<void> {
+    let loadError: unknown;
+    const onKeysLoaded = (error: unknown): void => void (loadError = error);
+    const options = { ...this.#options, logger: silentLogger, provider: this.provider(listener), onKeysLoaded };
+    const verdict = await createTokenValidator(options, listener)(token);
+    if (loadError instanceof Error) throw loadError;
+    if ('rejected' in verdict)
+      throw new Error(`listener ${listener} rejects the node's own token: ${verdict.rejected}`);
   }
 
   #record(listener: string, subject: 'keys' | 'token', error: unknown): void {

@@ -71,3 +71,21 @@ test('a token is renewed in the background, and is used until it expires if the 
   }
   expect(results).toEqual(['from 0', 'from 0', 'from 0', 'from 80', 'from 80', 'Error: down']);
 });
+
+test.each([
+  [undefined, 'me:a+b'],
+  ['true', 'me:a%2Bb'],
+])('sasl.oauthbearer.header.urlencode=%s sends %s', async (urlencode, expected) => {
+  await using server = createServer(({ headers }, response) => {
+    response.end(JSON.stringify({ access_token: headers.authorization }));
+  });
+  await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
+  const settings: Record<string, string | undefined> = {
+    'sasl.oauthbearer.token.endpoint.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    'sasl.oauthbearer.client.credentials.client.id': 'me',
+    'sasl.oauthbearer.client.credentials.client.secret': 'a+b',
+    'sasl.oauthbearer.header.urlencode': urlencode,
+  };
+  const token = tokenSourceOf((key) => settings[key], new IdentityProvider(new Map(), () => Buffer.alloc(0)));
+  expect(await token()).toMatchObject({ value: `Basic ${btoa(expected)}` });
+});

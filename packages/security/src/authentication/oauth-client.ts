@@ -11,6 +11,7 @@ const keys = {
   clientId: 'sasl.oauthbearer.client.credentials.client.id',
   clientSecret: 'sasl.oauthbearer.client.credentials.client.secret',
   scope: 'sasl.oauthbearer.scope',
+  urlencode: 'sasl.oauthbearer.header.urlencode',
 } as const;
 
 type ReadSetting = (key: (typeof keys)[keyof typeof keys]) => string | undefined;
@@ -72,9 +73,13 @@ function clientCredentialsGrant(
   provider: IdentityProvider,
 ): () => Promise<IssuedToken> {
   const read = (name: keyof typeof keys): string | undefined => setting(keys[name]) ?? provider.jaasOptions.get(name);
+  const urlencode = setting(keys.urlencode)?.trim().toLowerCase() ?? 'false';
+  if (urlencode !== 'true' && urlencode !== 'false') {
+    throw new ConfigError(keys.urlencode, `${keys.urlencode} is "${urlencode}": expected true or false`);
+  }
   const identity = (['clientId', 'clientSecret'] as const).map((name) => {
     const value = read(name);
-    if (value !== undefined) return encodeURIComponent(value);
+    if (value !== undefined) return urlencode === 'true' ? encodeURIComponent(value) : value;
     throw new ConfigError(keys[name], `${keys[name]} or the JAAS option ${name} must be set to request a token`);
   });
   const scope = read('scope');
