@@ -126,3 +126,4 @@ export { version as tidelogVersion } from './version.ts';
 export { addressText } from './text/address-text.ts';
 export { isSamePath } from './same-path.ts';
 export { unknownFormat } from './text/unknown-format.ts';
+export { createHttpsAgent } from './node/https-agent.ts';

@@ -13,7 +13,7 @@ export {
   removeBootstrapUsers,
   writeBootstrapUsers,
 } from './authentication/bootstrap-users.ts';
-export { IdentityProvider, ProviderUnavailableError } from './authentication/identity-provider.ts';
+export { IdentityProvider } from './authentication/identity-provider.ts';
 export { NodeSasl } from './authentication/node-sasl.ts';
 export { tokenSourceOf } from './authentication/oauth-client.ts';
 export { saslSettingsOf, tokenSecretOf } from './authentication/sasl-settings.ts';

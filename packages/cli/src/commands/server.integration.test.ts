@@ -1,13 +1,15 @@
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { addServer } from './server.ts';
 
-const dryRun = (setting: string) => runCommand(addServer, 'server', '--dry-run', '--override', setting);
+const dryRun = (setting: string) =>
+  runCommand(addServer, 'server', '--dry-run', '--allow-unreachable', '--override', setting);
 
 test('--dry-run accepts a valid configuration', async () => {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
@@ -42,6 +44,37 @@ test('--dry-run fetches the JWKS, and --allow-unreachable tolerates only an outa
   expect(error).toHaveBeenCalledWith(expect.stringMatching(/^Warning: the JWKS request .* 503/));
   status = 404;
   await expect(run('--allow-unreachable')).rejects.toThrow('HTTP status 404');
+  const tlsUrl = `https://127.0.0.1:${(provider.address() as AddressInfo).port}`;
+  const wrongTls = ['--override', `sasl.oauthbearer.jwks.endpoint.url=${tlsUrl}`];
+  await expect(run('--allow-unreachable', ...wrongTls)).rejects.toThrow('SSL');
+  const ownToken = [
+    'inter.broker.listener.name=SASL_PLAINTEXT',
+    'sasl.mechanism.inter.broker.protocol=OAUTHBEARER',
+    `sasl.oauthbearer.token.endpoint.url=${import.meta.url}`,
+  ].flatMap((setting) => ['--override', setting]);
+  await expect(run(...ownToken)).rejects.toThrow("listener SASL_PLAINTEXT rejects the node's own token");
+});
+
+test.each([
+  ['tolerates a proxy that never responds', '', /^Warning: cannot use .*tunnel timed out/m],
+  ['fails on status 407 from a proxy', 'HTTP/1.1 407 Denied\r\n\r\n', /Command failed.*407 Denied/s],
+])('--allow-unreachable %s', { timeout: 60_000 }, async (_, response, expected) => {
+  await using proxy = createTcpServer((socket) => void socket.resume().write(response)).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  const env = {
+    NODE_USE_ENV_PROXY: '1',
+    HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
+    AWS_ACCESS_KEY_ID: 'id',
+    AWS_SECRET_ACCESS_KEY: 'secret',
+  };
+  const shortTimeout = "data:text/javascript,import https from 'node:https'; https.globalAgent.options.timeout = 50;";
+  const node = ['--conditions=source', ...(response === '' ? ['--import', shortTimeout] : [])];
+  const command = ['server', '--dry-run', '--allow-unreachable', '--override', 'remote.storage.url=s3://bucket'];
+  const args = [...node, join(import.meta.dirname, '../main.ts'), ...command];
+  const exited = promisify(execFile)(process.execPath, args, { env, timeout: 50_000 });
+  const output = await exited.then(({ stdout, stderr }) => stderr + stdout, String);
+  expect(output).toMatch(expected);
+  expect(exited.child.exitCode).toBe(response === '' ? 0 : 1);
 });
 
 test('the server does not start on a Node.js without zlib handles', () => {

@@ -4,8 +4,9 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BucketError, createNodeWorld, errorMessage, MultilineError, silentLogger, type World } from '@tidelog/base';
 import { bucketSettingsOf, openBucket, probeBucket, type BucketSettings } from '@tidelog/remote';
-import { NodeSecurity, ProviderUnavailableError } from '@tidelog/security';
+import { NodeSecurity } from '@tidelog/security';
 import { MetricsRegistry, type NodeConfig } from '@tidelog/server';
+import { isOutage } from './outage.ts';
 
 export interface DryRunFlags {
   readonly bucketCheck: boolean;
@@ -26,8 +27,7 @@ export async function dryRun(config: NodeConfig, { bucketCheck, allowUnreachable
   for (const error of results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))) {
     const message =
       error instanceof BucketError ? `cannot use remote.storage.url: ${error.detail}` : errorMessage(error);
-    const isOutage = error instanceof ProviderUnavailableError || (error instanceof BucketError && error.isTransient);
-    if (isOutage && allowUnreachable === true) warn(message);
+    if (isOutage(error) && allowUnreachable === true) warn(message);
     else problems.add(message);
   }
   if (problems.size > 0) throw new MultilineError([...problems]);

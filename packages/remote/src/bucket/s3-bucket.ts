@@ -21,6 +21,7 @@ import {
   BucketError,
   Chunks,
   crc32cOf,
+  createHttpsAgent,
   errorMessage,
   silentLogger,
   toError,
@@ -66,6 +67,8 @@ const agent = {
   maxSockets: Infinity,
   // Node.js applies NODE_USE_ENV_PROXY and --use-env-proxy only to its global agents.
   proxyEnv: globalAgent.options.proxyEnv,
+  // Only this timeout closes a tunnel whose CONNECT gets no response. The SDK clears it once a request is connected.
+  ...(globalAgent.options.proxyEnv !== undefined && { timeout: globalAgent.options.timeout }),
 };
 
 export class S3Bucket implements Bucket {
@@ -94,7 +97,7 @@ export class S3Bucket implements Bucket {
     const config: S3ClientConfig = {
       ...(endpoint !== undefined && { endpoint }),
       forcePathStyle: addressingStyle === 'auto' ? endpoint !== undefined : addressingStyle === 'path',
-      requestHandler: { httpAgent: agent, httpsAgent: agent },
+      requestHandler: { httpAgent: agent, httpsAgent: createHttpsAgent(agent) },
       maxAttempts: 1,
       // By default, the SDK sends trailing checksums, which several compatible stores do not support.
       requestChecksumCalculation: 'WHEN_REQUIRED',

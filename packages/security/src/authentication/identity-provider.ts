@@ -1,19 +1,14 @@
 /**
  * Reads from an identity provider's token and JWKS endpoints (KIP-768). An endpoint is an HTTP, HTTPS or `file:` URL.
- * Requests use Node's global agents, so its proxy variables apply.
+ * Requests use the options of Node's global agents, so its proxy variables apply.
  */
 import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
 import { fileURLToPath } from 'node:url';
-import { errorMessage, type Millis } from '@tidelog/base';
+import { createHttpsAgent, errorMessage, type Millis } from '@tidelog/base';
 import type { Properties } from '@tidelog/config';
 import { tlsOfProperties } from '../tls/client-tls.ts';
 import type { ReadFile } from '../tls/key-stores.ts';
-
-/** The provider did not respond, or responded that it is unavailable. */
-export class ProviderUnavailableError extends Error {
-  override readonly name = 'ProviderUnavailableError';
-}
 
 interface ProviderRequest {
   /** Names the request in errors. */
@@ -47,14 +42,14 @@ export class IdentityProvider {
     try {
       if (url.protocol === 'file:') return parse(String(await this.#readFile(fileURLToPath(url))));
       const { status, body } = await send(url, await this.loadTls(), request);
-      if (status >= 500 || status === 429) throw new ProviderUnavailableError(`HTTP status ${status}`);
       if (status < 300) return parse(body);
       const { error } = fieldsOf(body);
-      throw new Error(typeof error === 'string' ? `${error} (HTTP status ${status})` : `HTTP status ${status}`);
+      const message = typeof error === 'string' ? `${error} (HTTP status ${status})` : `HTTP status ${status}`;
+      throw Object.assign(new Error(message), { statusCode: status });
     } catch (cause) {
       const endpoint = `${url.protocol}//${url.host}${url.pathname}`;
       const message = `the ${request.purpose} request to ${endpoint} failed: ${errorMessage(cause)}`;
-      throw cause instanceof ProviderUnavailableError ? new ProviderUnavailableError(message) : new Error(message);
+      throw new Error(message, { cause });
     }
   }
 }
@@ -70,6 +65,8 @@ export function fieldsOf(body: string): Readonly<Record<string, unknown>> {
 
 async function send(url: URL, tls: ConnectionOptions, { timeoutMs, post }: ProviderRequest) {
   const { request } = process.getBuiltinModule(url.protocol === 'https:' ? 'node:https' : 'node:http');
+  const { options } = process.getBuiltinModule('node:https').globalAgent;
+  const agent = url.protocol === 'https:' ? createHttpsAgent({ ...options, keepAlive: false }) : undefined;
   const signal = AbortSignal.timeout(timeoutMs);
   const headers = {
     accept: 'application/json',
@@ -78,14 +75,14 @@ async function send(url: URL, tls: ConnectionOptions, { timeoutMs, post }: Provi
   };
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // A request that waits for a proxy's tunnel does not report its abort.
+      // A request that waits for a proxy's tunnel does not report its abort. The agent's timeout closes its socket.
       signal.addEventListener('abort', reject);
-      request(url, { ...tls, method: post ? 'POST' : 'GET', headers, signal }, resolve)
+      request(url, { ...tls, agent, method: post ? 'POST' : 'GET', headers, signal }, resolve)
         .on('error', reject)
         .end(post?.form.toString());
     });
     return { status: response.statusCode ?? 0, body: (await response.setEncoding('utf8').toArray()).join('') };
   } catch (error) {
-    throw new ProviderUnavailableError(signal.aborted ? `no response within ${timeoutMs} ms` : errorMessage(error));
+    throw signal.aborted ? new DOMException(`no response within ${timeoutMs} ms`, 'TimeoutError') : error;
   }
 }
