@@ -48,7 +48,9 @@ export class DeadLetters {
     ];
     this.#producer.setCompression((key?.length ?? 0) + (value?.length ?? 0) >= compressedFromBytes ? 'gzip' : 'none');
     // With the original timestamp, retention could delete the dead letter at once.
-    await this.#producer.send(this.topic, { key, value, headers });
+    const send = () => this.#producer.send(this.topic, { key, value, headers });
+    // The active span is that of the call that started the consumer.
+    await (this.#cluster.tracing?.inRootContext(send) ?? send());
     this.#cluster.metrics?.onDeadLetter(group, topic);
     const fields = { group, partition: `${topic}-${partition}`, offset, deadLetter: this.topic, err: error };
     this.#log.write('warn', 'written', fields, 'wrote a failed message to the dead-letter topic');

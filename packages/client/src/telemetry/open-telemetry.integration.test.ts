@@ -97,3 +97,13 @@ test('a failed record ends its span, and is still reported', async () => {
   const types = spansOf('send large').map(({ attributes }) => attributes['error.type']);
   expect(types).toEqual(['MESSAGE_TOO_LARGE', 'MESSAGE_TOO_LARGE']);
 });
+
+test('an untraced dead letter does not join the trace that started the consumer', async () => {
+  await using untraced = new Kafka(shared.servers.bootstrap);
+  await untraced.producer().send('plain', { value: 'x' });
+  await inSpan('startup', () => {
+    const consumer = kafka.consumer({ topics: ['plain'], stopAtEnd: true });
+    return consumer.run(() => Promise.reject(new Error('failed')), { deadLetter: 'rejected' });
+  });
+  expect(pathsTo('send rejected')).toEqual(['send rejected']);
+});

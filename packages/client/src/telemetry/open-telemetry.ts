@@ -130,6 +130,11 @@ export class ClientTracing {
     }
   }
 
+  /** Runs work that is unrelated to the active span. */
+  inRootContext<T>(work: () => T): T {
+    return this.#api.context.with(this.#api.ROOT_CONTEXT, work);
+  }
+
   #extract(context: object, headers: MessageHeaders): object {
     if (headers.size === 0 || headers.size > maxSearchedHeaders) return context;
     return this.#api.propagation.extract(context, headers, headerGetter);
