@@ -17,3 +17,10 @@ test('describes an error that is its own cause, or whose message throws', () => 
   };
   expect(errorText(Object.defineProperty({}, 'message', { get }))).toContain('cannot be converted');
 });
+
+test('truncates a message only as far as its causes require', () => {
+  const long = 'x'.repeat(900);
+  const cause = new Error(long, { cause: 'root' });
+  expect(errorText(cause)).toBe(`${long} (cause: root)`);
+  expect(errorText(new Error('y'.repeat(2000), { cause }))).toMatch(/^y{250} \(cause: x+ \(cause: root\)\)$/);
+});

@@ -3,11 +3,13 @@ const maxLength = 1000;
 const maxStackLength = 4000;
 /** How many nested causes are described. A chain of causes can be circular. */
 const maxCauses = 3;
+/** Each message in a chain of causes may use at least this many characters. */
+const minTextLength = maxLength / (maxCauses + 1);
 
 /** Describes anything that a handler can throw, including its causes. Never throws. */
 export function errorText(error: unknown): string {
   try {
-    return withCauses(error, maxCauses).slice(0, maxLength);
+    return withCauses(error, maxCauses, maxLength).slice(0, maxLength);
   } catch {
     return 'an object that cannot be converted to text';
   }
@@ -30,14 +32,15 @@ export function errorStack(error: unknown): string {
 }
 
 /** The message of some errors, such as "fetch failed", is useless without their cause. */
-function withCauses(error: unknown, depth: number): string {
+function withCauses(error: unknown, depth: number, length: number): string {
   const text = textOf(error);
   const cause = depth === 0 ? undefined : causeOf(error);
   if (cause === undefined) return text;
-  const reason = withCauses(cause, depth - 1);
+  const reason = withCauses(cause, depth - 1, length - Math.min(text.length, minTextLength) - ' (cause: )'.length);
   if (text.slice(0, maxLength).includes(reason)) return text;
+  const suffix = ` (cause: ${reason})`;
   // A long message must not displace its cause.
-  return `${text.slice(0, maxLength / (maxCauses + 1))} (cause: ${reason})`;
+  return text.slice(0, Math.max(minTextLength, length - suffix.length)) + suffix;
 }
 
 function causeOf(error: unknown): unknown {
