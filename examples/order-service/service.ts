@@ -29,7 +29,8 @@ export async function startService(brokers: string, port: number) {
     return await reply.code(problems.length === 0 ? 200 : 503).send({ problems });
   });
 
-  const url = await app.listen({ port });
+  // Fastify's default, localhost, is unreachable from outside a container.
+  const url = await app.listen({ host: '0.0.0.0', port });
   const stopping = new AbortController();
   const billing = startBilling(kafka, pool);
   const relaying = relay();
