@@ -5,13 +5,10 @@ import { unresponsiveAfterMs } from './health.ts';
 
 type Describe = (now: Millis) => string | readonly string[];
 
-/** A series of failures ends after this long without another, because no work may be left that could succeed. */
-const failureExpiryMs: Millis = 30_000;
-
 export class ProblemList {
   readonly #clock: World['clock'];
   readonly #entries = new Map<unknown, Describe>();
-  readonly #failures = new Map<string, { firstAt: Millis; lastAt: Millis; count: number }>();
+  readonly #failures = new Map<string, { firstAt: Millis; count: number }>();
 
   constructor({ clock }: Pick<World, 'clock'>) {
     this.#clock = clock;
@@ -40,19 +37,14 @@ export class ProblemList {
 
   /** Reports a recurring action, such as "The handler", once it has only failed for `unresponsiveAfterMs`. */
   onFailed(action: string, error: unknown): void {
-    const lastAt = this.#clock.monotonic();
-    const earlier = this.#failures.get(action);
-    const continues = earlier !== undefined && lastAt - earlier.lastAt < failureExpiryMs;
-    const { firstAt, count } = continues ? earlier : { firstAt: lastAt, count: 0 };
-    this.#failures.set(action, { firstAt, lastAt, count: count + 1 });
-    if (lastAt - firstAt < unresponsiveAfterMs) return;
-    this.set(action, (now) => {
-      return now - lastAt < failureExpiryMs
-        ? `${action} has failed ${count + 1} times in a row: ${errorText(error)}`
-        : [];
-    });
+    const now = this.#clock.monotonic();
+    const { firstAt, count } = this.#failures.get(action) ?? { firstAt: now, count: 0 };
+    this.#failures.set(action, { firstAt, count: count + 1 });
+    if (now - firstAt < unresponsiveAfterMs) return;
+    this.set(action, () => `${action} has failed ${count + 1} times in a row: ${errorText(error)}`);
   }
 
+  /** Only a success ends a series of failures, because any amount of time can pass between two attempts. */
   onSucceeded(action: string): void {
     if (this.#failures.delete(action)) this.delete(action);
   }

@@ -52,7 +52,7 @@ export interface ShareConsumerOptions<Choice = ShareTopic> {
   readonly maxFetchWaitMs?: Millis | undefined;
   /**
    * How long `close` waits for running handlers, in milliseconds. After that, their signals abort and their records are
-   * released. `Infinity` waits without a limit.
+   * released. On Tidelog, that uses up a delivery only if this option is set. `Infinity` waits without a limit.
    * @defaultValue 20000
    */
   readonly closeTimeoutMs?: Millis | undefined;

@@ -77,6 +77,14 @@ export class ShareChannel {
     return outcome.promise;
   }
 
+  /** Returns a record whose handler is still running. The handler loses the lock with the given error. */
+  revoke(lock: RecordLock, error: KafkaError): void {
+    if (!this.holds(lock)) return;
+    void this.acknowledge(lock, 'return');
+    lock.state = error;
+    lock.onLost?.(error);
+  }
+
   /** Describes the failure if the member needs this broker and has had no successful response for a while. */
   problem(now: Millis): string | undefined {
     const { since = now, error } = this.#stall ?? {};

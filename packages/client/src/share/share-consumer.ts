@@ -1,5 +1,5 @@
 /** The public share consumer API (KIP-932). */
-import { RateLimitedLog, type Timer } from '@tidelog/base';
+import { RateLimitedLog, type Millis, type Timer } from '@tidelog/base';
 import { bindCallbacks } from '../async-context.ts';
 import { checkInteger, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -60,8 +60,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   #member: ShareMember | undefined;
   /** The active `for await` loop or `run` call. */
   #reader: { capacity: number } | undefined;
-  /** The number of running handlers or loop bodies. */
-  #running = 0;
+  /** The records whose handlers or loop bodies are running. */
+  readonly #running = new Set<Delivery>();
   #failure: { readonly error: unknown } | undefined;
   #closing: Promise<void> | undefined;
 
@@ -108,13 +108,13 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       } catch (error) {
         this.#onHandlerFailed(delivery, error);
       } finally {
-        this.#onFinished();
+        this.#onFinished(delivery);
       }
     };
     this.#startReading({ capacity: concurrency });
     while (this.#closing === undefined) {
       if (this.#slice.isOver) await this.#slice.next();
-      const delivery = this.#running < concurrency ? this.#take() : undefined;
+      const delivery = this.#running.size < concurrency ? this.#take() : undefined;
       if (delivery === undefined) await this.#changed.wait();
       else void handle(delivery);
     }
@@ -155,9 +155,9 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * Starts closing the consumer and returns immediately. Use it in a handler or loop body.
    *
    * The consumer stops fetching and waits up to `closeTimeoutMs` for running handlers. It then releases all
-   * unacknowledged records, and allows 5 seconds to send the remaining acknowledgements and leave the group. On
-   * Tidelog, a record that the application never received keeps its delivery count. Apache Kafka counts every release
-   * as a delivery.
+   * unacknowledged records, sends the remaining acknowledgements and leaves the group. That step gets the rest of the
+   * default 20 seconds and at least 2, or 5 seconds if `closeTimeoutMs` is set. On Tidelog, a record that the
+   * application never received keeps its delivery count. Apache Kafka counts every release as a delivery.
    */
   stop(): void {
     void this.#beginClose();
@@ -197,7 +197,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
           outcome = 'accept';
         } finally {
           this.#acknowledgeImplicitly(delivery, outcome);
-          this.#onFinished();
+          this.#onFinished(delivery);
         }
       }
     } finally {
@@ -228,7 +228,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       maxFetchWaitMs,
       demand: (heldCount) => {
         const capacity = this.#closing === undefined ? (this.#reader?.capacity ?? 0) : 0;
-        return capacity - Math.max(heldCount, this.#running + this.#buffer.length);
+        return capacity - Math.max(heldCount, this.#running.size + this.#buffer.length);
       },
       onRecords: (locks, channel) => {
         for (const lock of locks) this.#buffer.push({ lock, channel });
@@ -250,7 +250,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   #take(): Delivery | undefined {
     for (let next = this.#buffer.shift(); next !== undefined; next = this.#buffer.shift()) {
       if (next.channel.holds(next.lock)) {
-        this.#running++;
+        this.#running.add(next);
         return next;
       }
       this.#member?.fetcher.wake();
@@ -271,8 +271,9 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     void channel.acknowledge(lock, 'release');
   }
 
-  #onFinished(): void {
-    if (--this.#running === 0 && this.#closing !== undefined) this.#drained.resolve();
+  #onFinished(delivery: Delivery): void {
+    this.#running.delete(delivery);
+    if (this.#running.size === 0 && this.#closing !== undefined) this.#drained.resolve();
     this.#member?.fetcher.wake();
     if (this.#buffer.length > 0) this.#changed.wake();
   }
@@ -346,13 +347,22 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
 
   #beginClose(): Promise<void> {
     const { closeTimeoutMs = defaultCloseTimeoutMs } = this.#options;
+    const closingSince = this.#cluster.closingSince ?? this.#cluster.world.clock.monotonic();
     let timer: Timer | undefined;
-    if (this.#running === 0) this.#drained.resolve();
+    if (this.#running.size === 0) this.#drained.resolve();
     else if (closeTimeoutMs < Infinity) timer = this.#cluster.world.timers.after(closeTimeoutMs, this.#drained.resolve);
-    this.#closing ??= this.#drained.promise.then(() => this.#member?.close()).then(this.#onClosed);
+    this.#closing ??= this.#drained.promise.then(() => this.#leave(closingSince)).then(this.#onClosed);
     this.#returnUndelivered();
     this.#changed.wake();
     return this.#closing.finally(() => timer?.cancel());
+  }
+
+  async #leave(closingSince: Millis): Promise<void> {
+    if (this.#options.closeTimeoutMs !== undefined) return await this.#member?.close();
+    // These handlers may be waiting for a send that the shutdown abandons, which must not use up a delivery.
+    const error = new KafkaError('CLOSED', 'The share consumer was closed, so the record will be delivered again');
+    for (const { lock, channel } of this.#running) channel.revoke(lock, error);
+    return await this.#member?.close(closingSince);
   }
 
   async #closed(): Promise<void> {

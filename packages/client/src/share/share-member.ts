@@ -6,6 +6,7 @@
  */
 import { randomUuid, type Millis, type Uuid } from '@tidelog/base';
 import { ShareGroupHeartbeat } from '@tidelog/protocol';
+import { untilStalled } from '../cluster/close-timeout.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { ConsumerSession } from '../consumer/consumer-session.ts';
 import { assignmentOf, pairsOf, without, type Assignment } from '../consumer/core/assignment.ts';
@@ -22,7 +23,7 @@ export interface ShareMemberOptions extends Omit<ShareFetcherOptions, 'memberId'
   readonly onFailure: (error: unknown) => void;
 }
 
-/** The time limit for closing the sessions and leaving the group. */
+/** The time limit for closing the sessions and leaving the group, if `closeTimeoutMs` is set. */
 const leaveTimeoutMs: Millis = 5000;
 /** The coordinator of a cluster's first group loads within milliseconds, so retries start early by default. */
 const firstBackoffMs: Millis = 10;
@@ -68,8 +69,11 @@ export class ShareMember {
     });
   }
 
-  /** Sends the remaining acknowledgements, closes the sessions and leaves the group. Never rejects. */
-  async close(): Promise<void> {
+  /**
+   * Sends the remaining acknowledgements, closes the sessions and leaves the group. Never rejects. With `closingSince`,
+   * the default close limit replaces `leaveTimeoutMs`. Heartbeats are no progress: they continue if a leader is down.
+   */
+  async close(closingSince?: Millis): Promise<void> {
     const { cluster, groupId: group } = this.#options;
     this.#closing.abort();
     const leave = async (): Promise<void> => {
@@ -78,7 +82,12 @@ export class ShareMember {
       this.#session?.close();
       if (this.#session !== undefined) await this.#left.promise;
     };
-    await within(cluster.world, leaveTimeoutMs, leave()).catch((err: unknown) => {
+    const leaveInTime = async (): Promise<void> => {
+      if (closingSince === undefined) await within(cluster.world, leaveTimeoutMs, leave());
+      else if ((await untilStalled(cluster.world, leave(), () => closingSince)) === 'stalled')
+        throw new KafkaError('TIMED_OUT', 'No response from the broker before the close timeout');
+    };
+    await leaveInTime().catch((err: unknown) => {
       cluster.logger.warn({ group, err }, 'cannot leave the share group; the member will time out');
     });
     this.#stopListening();

@@ -51,3 +51,17 @@ test('a consumer reports a dead letter that it cannot write, and closes without 
     await Promise.all([consumer.close(), running]);
   }, 50_000);
 });
+
+test('a worker stays unhealthy between slow failures', async () => {
+  const cluster = new LinkedCluster(1);
+  const queue = cluster.client('application').queue('jobs');
+  await cluster.run(async () => {
+    for (let i = 0; i < 4; i++) await queue.add(i);
+    const worker = queue.work(() => cluster.sleep(41_000), { timeoutMs: 40_000 });
+    await cluster.sleep(85_000);
+    for (let i = 0; i < 45; i++) {
+      expect(worker.health().problems.join()).toContain('The handler has failed');
+      await cluster.sleep(1000);
+    }
+  }, 200_000);
+});

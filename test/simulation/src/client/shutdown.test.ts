@@ -134,3 +134,35 @@ test('a closed producer uses up neither the attempts of a job nor the deliveries
     expect(next.value).toMatchObject({ offset: 0, deliveryCount: 1 });
   });
 });
+
+test('a worker and a share consumer share the limit with their handlers during an outage', async () => {
+  const { cluster, kafka, secondsOf, link } = await start();
+  await cluster.run(async () => {
+    await kafka.admin.alterConfig({ group: 'billing' }, { 'share.auto.offset.reset': 'earliest' });
+    const queue = kafka.queue('jobs');
+    await queue.add(1);
+    const worker = queue.work(() => cluster.sleep(60_000));
+    const consumer = kafka.shareConsumer({ group: 'billing', topics: ['orders'] });
+    await consumer[Symbol.asyncIterator]().next();
+    await cluster.sleep(1000);
+    link.cut();
+    expect(await Promise.all([worker.close(), consumer.close()].map(secondsOf))).toEqual([22, 22]);
+  });
+});
+
+test('a shared record that is still being processed after the default limit keeps its delivery count', async () => {
+  const { cluster, kafka, observer } = await start();
+  await cluster.run(async () => {
+    await kafka.admin.alterConfig({ group: 'billing' }, { 'share.auto.offset.reset': 'earliest' });
+    const options = { group: 'billing', topics: ['orders'] };
+    let signal: AbortSignal | undefined;
+    await kafka.shareConsumer(options).run(async (message) => {
+      signal = message.signal;
+      kafka.stop();
+      await cluster.sleep(60_000);
+    });
+    expect(signal).toMatchObject({ reason: { code: 'CLOSED' } });
+    const next = await observer.shareConsumer(options)[Symbol.asyncIterator]().next();
+    expect(next.value).toMatchObject({ offset: 0, deliveryCount: 1 });
+  });
+});
