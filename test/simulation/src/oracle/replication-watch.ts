@@ -77,8 +77,10 @@ export class ReplicationWatch {
     this.poll();
     const replicas = node?.broker?.broker.replicas;
     const epoch = replicas?.image.cluster.brokerEpoch(id) ?? -1;
-    for (const replica of replicas?.all() ?? [])
-      this.#lastEnds.set(keyOf(replica, id, epoch), this.#promisedEndOf(replica));
+    for (const replica of replicas?.all() ?? []) {
+      for (const one of [epoch, 'previous'] as const)
+        this.#lastEnds.set(keyOf(replica, id, one), this.#promisedEndOf(replica));
+    }
   }
 
   /** Returns true if all records up to and including the offset have been committed. */
@@ -126,12 +128,11 @@ export class ReplicationWatch {
     const decided = this.#decidedIsr(id, replica, partitionEpoch) ?? inSync.committed;
     const proposed = inSync.pending?.isr.map(({ brokerId }) => brokerId) ?? [];
     const waitsFor = new Set([...inSync.maximal, ...decided, ...proposed]);
+    const isInherited = !rises && highWatermark <= leader.epochStartOffset;
+    const ownEnd = isInherited ? this.#recoveredEndOf(id, replica) : this.#promisedEndOf(replica);
     const ends = Array.from(waitsFor, (other) => ({
       other,
-      end:
-        other === id
-          ? this.#promisedEndOf(replica)
-          : this.#endOf(other, replica, followers.get(other)?.brokerEpoch ?? -1),
+      end: other === id ? ownEnd : this.#endOf(other, replica, followers.get(other)?.brokerEpoch ?? -1),
     }));
     known.committedEnd = highWatermark;
     const lacking = ends.filter(({ end }) => end < highWatermark);
@@ -155,6 +156,15 @@ export class ReplicationWatch {
    */
   #promisedEndOf({ logEndOffset, ackableEndOffset }: Replica): number {
     return this.#cluster.settings.flushBeforeAck ? ackableEndOffset : logEndOffset;
+  }
+
+  /**
+   * Also counts the records that the previous process had synced and that are still in the log. After a crash, the
+   * recovery point starts at its last checkpoint (seed 891170934 with hosts).
+   */
+  #recoveredEndOf(id: number, replica: Replica): number {
+    const previous = this.#lastEnds.get(keyOf(replica, id, 'previous')) ?? 0;
+    return Math.max(this.#promisedEndOf(replica), Math.min(previous, replica.logEndOffset));
   }
 
   /**
@@ -263,6 +273,6 @@ function storedEndOf({ dataVolumes }: SimNode, { topic, partition }: Replication
   return Math.max(0, ...ends);
 }
 
-function keyOf({ topicId, partition }: Replica, node: number, brokerEpoch: number): string {
+function keyOf({ topicId, partition }: Replica, node: number, brokerEpoch: number | 'previous'): string {
   return `${topicId}-${partition}:${node}:${brokerEpoch}`;
 }
