@@ -30,6 +30,8 @@ interface Report extends ProgressReport {
   readonly unresponsiveSince: ReadonlyMap<number, Millis>;
   /** For each failure domain that has all `slowBrokers`, the monotonic time since which that held in every report. */
   readonly onlySlowSince: ReadonlyMap<string, Millis>;
+  /** The monotonic time of the disk's first stall since the broker last found itself healthy. */
+  readonly diskStalledSince: Millis | undefined;
 }
 
 /** Returns true if the accusations of these brokers prove a fault of the accused broker. */
@@ -86,7 +88,10 @@ export class BrokerHealth {
     // A busy machine delays processes unevenly, so its reports do not single out a node.
     const onlySlow = progress.eventLoopBusy ? [] : this.topologyOf(cluster).commonDomains(progress.slowBrokers);
     const onlySlowSince = listedSince(onlySlow, previous?.onlySlowSince, now);
-    const history = { metadataBacklog, time, unresponsiveSince, onlySlowSince };
+    const earlierStall =
+      progress.diskStalled || progress.slowBrokers.includes(id) ? previous?.diskStalledSince : undefined;
+    const diskStalledSince = earlierStall ?? (progress.diskStalled ? now : undefined);
+    const history = { metadataBacklog, time, unresponsiveSince, onlySlowSince, diskStalledSince };
     this.#reports.set(id, {
       ...progress,
       ...history,
@@ -122,11 +127,17 @@ export class BrokerHealth {
     return this.#witnessesAmong(peers, now).length > peers.length / 2;
   }
 
-  /** Returns the IDs of those `brokers` whose own disk or event loop shows this reason for a demotion. */
-  withSameStall(demotion: Demotion, brokers: readonly BrokerImage[], now: Millis): number[] {
-    const isAffected = ({ brokerId, slowBrokers, diskStalled, eventLoopStalled, eventLoopBusy }: Report): boolean => {
+  /**
+   * Returns the IDs of those `brokers` whose own disk or event loop has the stall for which `suspect` could be demoted.
+   * A disk that is only slow counts for one timeout, within which the same fault would make it stall too.
+   */
+  withSameStall(suspect: BrokerImage, demotion: Demotion, brokers: readonly BrokerImage[], now: Millis): number[] {
+    const isRecent = now - (this.#reportOf(suspect, now)?.diskStalledSince ?? now) < this.#timeoutMs;
+    const isAffected = (report: Report): boolean => {
+      const { brokerId, slowBrokers, diskStalledSince, eventLoopStalled, eventLoopBusy } = report;
       if (demotion === Demotion.EVENT_LOOP_STALLED) return eventLoopStalled;
-      return demotion === Demotion.DISK_STALLED && (diskStalled || (slowBrokers.includes(brokerId) && !eventLoopBusy));
+      const isSlow = slowBrokers.includes(brokerId) && !eventLoopBusy;
+      return demotion === Demotion.DISK_STALLED && (diskStalledSince !== undefined || (isSlow && isRecent));
     };
     return brokers
       .flatMap((broker) => this.#reportOf(broker, now) ?? [])

@@ -410,6 +410,16 @@ describe('failure domains', () => {
     expect(cluster.notices).toEqual([]);
   });
 
+  it('demotes a stalled broker one timeout later if a disk in another rack is only slow', () => {
+    const cluster = sixBrokers();
+    const heartbeats = { 1: stalledDisk(1), 5: reporting({ slowBrokers: [5] }) };
+    cluster.run(1, { 5: heartbeats[5] });
+    cluster.run(3, heartbeats);
+    expect(cluster.demoted).toEqual([]);
+    cluster.run(3, heartbeats);
+    expect(cluster.demoted).toEqual([1]);
+  });
+
   it('demotes an unreachable broker while another rack is down', () => {
     const cluster = sixBrokers();
     cluster.run(11, from([3, 6], 'silent'));

@@ -91,7 +91,7 @@ function findFaulty(context: DecisionContext, trusted: readonly BrokerImage[]): 
       const demotion = health.faultOf(broker, peers, (ids) => areEnoughAccusers(context, broker.id, ids), context.now);
       if (demotion === Demotion.NONE) continue;
       // Idle brokers look healthy, and can be a majority although every broker with traffic is slow.
-      const affected = [broker.id, ...health.withSameStall(demotion, trusted, context.now)];
+      const affected = [broker.id, ...health.withSameStall(broker, demotion, trusted, context.now)];
       if (topology.canFailTogether(affected)) return { broker, demotion };
     }
   }
