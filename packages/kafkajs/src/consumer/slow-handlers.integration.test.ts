@@ -172,7 +172,8 @@ test('a transaction commits if the generation changes while its member keeps the
   const commit = async (): Promise<void> => {
     const transaction = await producer.transaction();
     const topics = [{ topic, partitions: [{ partition: 0, offset: '1' }] }];
-    await transaction.sendOffsets({ consumerGroupId: topic, topics }).finally(() => transaction.commit());
+    await transaction.sendOffsets({ consumerGroupId: topic, topics }).catch(() => undefined);
+    await transaction.commit();
   };
   await consumer.run({ autoCommit: false, eachMessage: () => commit().then(outcome.resolve, outcome.reject) });
   await outcome.promise;
