@@ -5,10 +5,13 @@ import { unresponsiveAfterMs } from './health.ts';
 
 type Describe = (now: Millis) => string | readonly string[];
 
+/** Failures of a single record are reported for only this long after the last one, because it may be dead by then. */
+const singleRecordMs: Millis = 60_000;
+
 export class ProblemList {
   readonly #clock: World['clock'];
   readonly #entries = new Map<unknown, Describe>();
-  readonly #failures = new Map<string, { firstAt: Millis; count: number }>();
+  readonly #failures = new Map<string, { firstAt: Millis; count: number; onlyRecord: string | undefined }>();
 
   constructor({ clock }: Pick<World, 'clock'>) {
     this.#clock = clock;
@@ -36,12 +39,15 @@ export class ProblemList {
   }
 
   /** Reports a recurring action, such as "The handler", once it has only failed for `unresponsiveAfterMs`. */
-  onFailed(action: string, error: unknown): void {
+  onFailed(action: string, error: unknown, record?: string): void {
     const now = this.#clock.monotonic();
-    const { firstAt, count } = this.#failures.get(action) ?? { firstAt: now, count: 0 };
-    this.#failures.set(action, { firstAt, count: count + 1 });
+    const { firstAt, count, ...earlier } = this.#failures.get(action) ?? { firstAt: now, count: 0, onlyRecord: record };
+    const onlyRecord = earlier.onlyRecord === record ? record : undefined;
+    this.#failures.set(action, { firstAt, count: count + 1, onlyRecord });
     if (now - firstAt < unresponsiveAfterMs) return;
-    this.set(action, () => `${action} has failed ${count + 1} times in a row: ${errorText(error)}`);
+    const until = onlyRecord === undefined ? Infinity : now + singleRecordMs;
+    const describe = (): string => `${action} has failed ${count + 1} times in a row: ${errorText(error)}`;
+    this.set(action, (at) => (at < until ? describe() : []));
   }
 
   /** Only a success ends a series of failures, because any amount of time can pass between two attempts. */

@@ -178,7 +178,7 @@ export class JobRunner {
     const policy = retryPolicyOf(record, this.#options.policy);
     const plan = planFailure(error, attempt, policy, cluster.world.random);
     if (plan.kind === 'postpone') return { token, outcome: JobOutcome.POSTPONE, ...wireDelayOf(plan.delay) };
-    this.problems.onFailed('The handler', error);
+    this.problems.onFailed('The handler', error, String(record.key));
     if (isCausedByClose(error)) {
       const text = `Job ${String(record.key)} will run again without using up an attempt: ${errorText(error)}`;
       onError(new KafkaError('CLOSED', text, { cause: error }));

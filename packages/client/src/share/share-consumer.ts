@@ -259,7 +259,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   }
 
   #onHandlerFailed({ lock, channel }: Delivery, err: unknown): void {
-    this.#problems.onFailed('The handler', err);
+    const { topic, partition } = lock.partition.id;
+    this.#problems.onFailed('The handler', err, `${topic}-${partition} ${lock.record.offset}`);
     if (!channel.holds(lock)) return;
     if (isCausedByClose(err)) {
       // Every delivery would fail in the same way, until the broker discards the record.

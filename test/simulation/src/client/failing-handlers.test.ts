@@ -65,3 +65,16 @@ test('a worker stays unhealthy between slow failures', async () => {
     }
   }, 200_000);
 });
+
+test('an idle worker becomes healthy again after one job has used up its attempts', async () => {
+  const cluster = new LinkedCluster(1);
+  const queue = cluster.client('application').queue('jobs');
+  await cluster.run(async () => {
+    await queue.add('poison');
+    const worker = queue.work(() => cluster.sleep(5000).then(() => Promise.reject(new Error('invalid'))));
+    await cluster.sleep(50_000);
+    expect(worker.health().isHealthy).toBe(false);
+    await cluster.sleep(100_000);
+    expect(worker.health().problems).toEqual([]);
+  }, 200_000);
+});
