@@ -129,7 +129,7 @@ export class BrokerHealth {
 
   /**
    * Returns the IDs of those `brokers` whose own disk or event loop has the stall for which `suspect` could be demoted.
-   * A disk that is only slow counts for one timeout, within which the same fault would make it stall too.
+   * A disk that is only slow counts for one timeout, because it may be about to stall too.
    */
   withSameStall(suspect: BrokerImage, demotion: Demotion, brokers: readonly BrokerImage[], now: Millis): number[] {
     const isRecent = now - (this.#reportOf(suspect, now)?.diskStalledSince ?? now) < this.#timeoutMs;
