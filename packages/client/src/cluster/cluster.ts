@@ -402,9 +402,9 @@ export class Cluster implements AsyncDisposable {
     return this.#connections.problems;
   }
 
-  /** Counts the events that no request shows. */
-  get metrics(): ClusterOptions['metrics'] {
-    return this.#options.metrics;
+  /** Counts a dead letter in the client's metrics, because no request shows it. */
+  onDeadLetter(group: string | undefined, topic: string): void {
+    this.#options.metrics?.onDeadLetter(group, topic);
   }
 
   /** When the shutdown of the whole client began. Its parts close in sequence, but share their time limit. */

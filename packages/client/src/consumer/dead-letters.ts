@@ -51,7 +51,7 @@ export class DeadLetters {
     const send = () => this.#producer.send(this.topic, { key, value, headers });
     // The active span is that of the call that started the consumer.
     await (this.#cluster.tracing?.inRootContext(send) ?? send());
-    this.#cluster.metrics?.onDeadLetter(group, topic);
+    this.#cluster.onDeadLetter(group, topic);
     const fields = { group, partition: `${topic}-${partition}`, offset, deadLetter: this.topic, err: error };
     this.#log.write('warn', 'written', fields, 'wrote a failed message to the dead-letter topic');
   }
