@@ -15,7 +15,8 @@ export function holdRequests({ cluster }: Kafka, apiName: string, text = ''): He
   const released = Promise.withResolvers<void>();
   const send = cluster.requestOnce.bind(cluster);
   const spy = vi.spyOn(cluster, 'requestOnce').mockImplementation(async (target, api, request, options) => {
-    if (api.name === apiName && (text === '' || JSON.stringify(request).includes(text))) {
+    const body = (): unknown => (typeof request === 'function' ? request(api.versions.max) : request);
+    if (api.name === apiName && (text === '' || JSON.stringify(body()).includes(text))) {
       first.resolve();
       await released.promise;
     }
