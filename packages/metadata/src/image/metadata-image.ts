@@ -11,6 +11,7 @@ import type {
   RemoteTopicRecord,
 } from '../metadata-record.ts';
 import { PersistentMap } from '../persistent-map.ts';
+import { noIntentions, type BalancerIntentions } from './balancer-intentions.ts';
 import { ClusterImage } from './cluster-image.ts';
 import { ConfigsImage } from './configs-image.ts';
 import { ClientQuotasImage } from './quotas-image.ts';
@@ -41,6 +42,7 @@ export interface MetadataImage extends MetadataProvenance {
   readonly nextProducerId: number;
   /** New schema IDs are greater than this value. It is 0 until the registry's topic may have lost records. */
   readonly schemaIdFloor: number;
+  readonly balancer: BalancerIntentions;
   readonly scram: ScramImage;
   readonly acls: PersistentMap<Uuid, AclImage>;
   /** Keyed by token ID. */
@@ -65,6 +67,7 @@ export const emptyMetadataImage: MetadataImage = {
   clientQuotas: ClientQuotasImage.empty,
   nextProducerId: 0,
   schemaIdFloor: 0,
+  balancer: noIntentions,
   scram: ScramImage.empty,
   acls: PersistentMap.empty(),
   delegationTokens: PersistentMap.empty(),

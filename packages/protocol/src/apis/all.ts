@@ -6,6 +6,7 @@ import type { Message } from '../schema/message.ts';
 import { AcceptLoss, CommitLoss } from './accept-loss.ts';
 import { AlterLogPointers } from './alter-log-pointers.ts';
 import { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './backup.ts';
+import { AlterBalancer, DescribeBalancer } from './balancer.ts';
 import { ConditionalAppend } from './conditional-append.ts';
 import { DescribeNode } from './describe-node.ts';
 import { DescribeRecordAges } from './describe-record-ages.ts';
@@ -30,6 +31,8 @@ const privateApis: readonly Api[] = [
   ConditionalAppend,
   AcceptLoss,
   CommitLoss,
+  DescribeBalancer,
+  AlterBalancer,
 ];
 
 const byKey = new Map<number, Api>();
