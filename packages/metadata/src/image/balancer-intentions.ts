@@ -11,6 +11,7 @@ export const noIntentions: BalancerIntentions = {
   replicationFactors: [],
   minInsyncReplicas: 0,
   throttle: 0,
+  cancellations: 0,
 };
 
 export function isReassigning(partition: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>): boolean {

@@ -73,6 +73,8 @@ export const DescribeBalancer = api('DescribeBalancer', {
     replicationFactors: array({ topic: string(), replicationFactor: int32() }),
     // The value to which min.insync.replicas is raised after the replication factors, or 0.
     minInsyncReplicas: int32({ default: 0 }),
+    // Each `cancelAll` increments it. An intention that disappears while it stays the same was fulfilled.
+    cancellations: int32({ default: 0 }),
     // The cordoned brokers that have no replicas.
     drainedBrokers: array(int32()),
     // False until a round has planned the current intentions. The plan can be outdated or empty until then.

@@ -1,0 +1,2 @@
+export * from './plan.ts';
+export { planMoves } from './plan-moves.ts';

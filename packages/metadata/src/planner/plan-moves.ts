@@ -1,0 +1,278 @@
+/** Decides which replicas move, and to which brokers. docs/design/balancer.md explains the rules. */
+import { getOrCreate, must, SeededRandom, type Random, type Stepped } from '@tidelog/base';
+import { moveCauses, type MoveCause } from '@tidelog/protocol';
+import {
+  Draft,
+  rackMatesOf,
+  usageWith,
+  type Demand,
+  type DraftPartition,
+  type DraftReplica,
+  type DraftVolume,
+} from './draft.ts';
+import type { Move, Plan, PlanInput, PlanPartition, Wait } from './plan.ts';
+import { orderReplicas } from './replica-order.ts';
+
+/** Later passes over the replicas change very little. */
+const maxPasses = 6;
+
+/** Returns the moves for all causes in the input. The result depends only on the input. Each step is very short. */
+export function planMoves<P extends PlanPartition>(input: PlanInput<P>): Stepped<Plan<P>> {
+  return new Planner(input).plan();
+}
+
+interface Position<P extends PlanPartition> {
+  readonly partition: DraftPartition<P>;
+  /** The index in the partition's replicas. */
+  readonly position: number;
+}
+
+class Planner<P extends PlanPartition> {
+  readonly #input: PlanInput<P>;
+  readonly #draft: Draft<P>;
+  readonly #partitions: DraftPartition<P>[] = [];
+  readonly #waits: Wait<P>[] = [];
+
+  constructor(input: PlanInput<P>) {
+    this.#input = input;
+    this.#draft = new Draft(input);
+  }
+
+  *plan(): Stepped<Plan<P>> {
+    for (const partition of this.#input.partitions) {
+      this.#partitions.push(this.#draft.load(partition));
+      yield;
+    }
+    for (const partition of this.#partitions) {
+      this.#resize(partition);
+      this.#evacuate(partition);
+      yield;
+    }
+    if (this.#input.shedsReplicas === true) yield* this.#shed();
+    yield* this.#evenOut();
+    yield* orderReplicas(this.#draft.brokers, this.#partitions, (partition) => this.#mayReorder(partition));
+    return { moves: yield* this.#moves(), waits: this.#waits };
+  }
+
+  /** Gives the partition its replication factor. */
+  #resize(partition: DraftPartition<P>): void {
+    const { input, replicas } = partition;
+    const { replicationFactor = replicas.length } = input;
+    const cause = 'replication-factor';
+    if (replicationFactor === replicas.length || input.isReassigning === true) return;
+    if (!this.#checkLeader(partition, cause)) return;
+    while (replicas.length > replicationFactor) {
+      this.#draft.remove(partition, mostDispensable(partition));
+      partition.cause = cause;
+    }
+    while (replicas.length < replicationFactor) {
+      const added = this.#require(partition, cause, this.#fewestRackMates(partition));
+      if (added === undefined) return;
+      this.#draft.insert(partition, replicas.length, added);
+    }
+  }
+
+  /** Moves the partition's replicas off lost and draining brokers. */
+  #evacuate(partition: DraftPartition<P>): void {
+    for (let position = 0; position < partition.replicas.length; position++) {
+      const { broker } = must(partition.replicas[position]);
+      if (broker.state !== 'lost' && broker.state !== 'draining') continue;
+      const cause = broker.state === 'lost' ? 'lost-broker' : 'drain';
+      if (!this.#checkLeader(partition, cause)) return;
+      const leaving = this.#draft.remove(partition, position);
+      const rackMates = rackMatesOf(partition, broker);
+      const maxRackMates = cause === 'drain' ? Math.max(rackMates, this.#fewestRackMates(partition)) : rackMates;
+      this.#draft.insert(partition, position, this.#require(partition, cause, maxRackMates) ?? leaving);
+    }
+  }
+
+  /** Moves replicas off each volume that is above the `shed` limit, until it is at the `fill` limit. */
+  *#shed(): Stepped<void> {
+    const { shed, fill } = this.#draft.limits;
+    const onVolume = new Map<DraftVolume, Position<P>[]>();
+    for (const partition of this.#partitions) {
+      for (const [position, { directory }] of partition.replicas.entries()) {
+        if (directory === undefined || usageWith(directory.volume, 0) <= shed) continue;
+        getOrCreate(onVolume, directory.volume, () => []).push({ partition, position });
+      }
+      yield;
+    }
+    for (const [volume, positions] of onVolume) {
+      const brokerId = replicaAt(must(positions[0])).broker.id;
+      // Prefer a replica of about the size that must leave, to copy neither too many replicas nor too many bytes.
+      const excessBytes = volume.usedBytes - fill * volume.totalBytes;
+      const misfitOf = (one: Position<P>): number => Math.abs(one.partition.input.bytes - excessBytes);
+      const movable = positions.filter((one) => one.partition.input.bytes > 0 && isMovable(one.partition.input));
+      for (const one of movable.sort((a, b) => misfitOf(a) - misfitOf(b))) {
+        if (usageWith(volume, 0) <= fill) break;
+        if (one.partition.input.isManual !== true) this.#moveOffVolume(one);
+        yield;
+      }
+      if (usageWith(volume, 0) > shed) this.#waits.push({ cause: 'disk-usage', obstacle: 'disk-space', brokerId });
+    }
+  }
+
+  #moveOffVolume({ partition, position }: Position<P>): void {
+    const current = this.#draft.remove(partition, position);
+    const maxRackMates = rackMatesOf(partition, current.broker);
+    const target = this.#draft.cheapestReplica(partition, { maxRackMates, isOptional: true });
+    this.#draft.insert(partition, position, target ?? current);
+    if (target !== undefined) partition.cause ??= 'disk-usage';
+  }
+
+  /**
+   * Moves each replica that may move to its cheapest broker, until that changes nothing. Without a rebalance, this only
+   * corrects the choices of the earlier steps.
+   */
+  *#evenOut(): Stepped<void> {
+    const positions: Position<P>[] = [];
+    // In the order of the partitions, all replicas of the first ones would move, and none of the last ones.
+    const random = new SeededRandom(0);
+    for (const partition of this.#partitions) {
+      for (const [position, { broker, isNew }] of partition.replicas.entries()) {
+        const mayMove = isNew || (broker.state === 'available' && this.#mayRebalance(partition.input));
+        if (mayMove) insertAtRandom(positions, { partition, position }, random);
+      }
+      yield;
+    }
+    for (let pass = 0; pass < maxPasses; pass++) {
+      let changes = 0;
+      for (const position of positions) {
+        if (this.#improve(position)) changes++;
+        yield;
+      }
+      changes += yield* this.#swapLargeReplicas(positions);
+      if (changes <= positions.length / 1000) return;
+    }
+  }
+
+  /**
+   * A broker with a few large replicas can have too many bytes, although each is too large to move. It then swaps one
+   * for a smaller replica. Returns the number of swaps.
+   */
+  *#swapLargeReplicas(positions: readonly Position<P>[]): Stepped<number> {
+    const { bytesPerBroker } = this.#draft;
+    const large = positions.filter(({ partition }) => partition.input.bytes > bytesPerBroker / 25);
+    let swaps = 0;
+    for (const one of large) {
+      for (const other of large) {
+        const gap = replicaAt(one).broker.bytes - replicaAt(other).broker.bytes;
+        const shift = one.partition.input.bytes - other.partition.input.bytes;
+        if (gap > bytesPerBroker / 10 && shift > 0 && shift < gap && this.#trySwap(one, other)) swaps++;
+      }
+      yield;
+    }
+    return swaps;
+  }
+
+  #trySwap(one: Position<P>, other: Position<P>): boolean {
+    const draft = this.#draft;
+    const first = draft.remove(one.partition, one.position);
+    const second = draft.remove(other.partition, other.position);
+    const newFirst = draft.replicaOn(second.broker, one.partition, demandToReplace(one.partition, first));
+    const newSecond = draft.replicaOn(first.broker, other.partition, demandToReplace(other.partition, second));
+    const costOf = (a: DraftReplica, b: DraftReplica): number =>
+      draft.costOf(one.partition, a) + draft.costOf(other.partition, b);
+    const bothBytes = one.partition.input.bytes + other.partition.input.bytes;
+    const isBetter =
+      newFirst !== undefined &&
+      newSecond !== undefined &&
+      // Each replica was checked alone, but the brokers can share a volume.
+      (newFirst.directory?.volume !== newSecond.directory?.volume || draft.admits(newFirst.directory, bothBytes)) &&
+      costOf(newFirst, newSecond) < costOf(first, second);
+    draft.insert(one.partition, one.position, isBetter ? newFirst : first);
+    draft.insert(other.partition, other.position, isBetter ? newSecond : second);
+    return isBetter;
+  }
+
+  /** Moves a replica to its cheapest broker. Returns false if it is there already. */
+  #improve({ partition, position }: Position<P>): boolean {
+    const draft = this.#draft;
+    const current = draft.remove(partition, position);
+    const cheapest = draft.cheapestReplica(partition, demandToReplace(partition, current)) ?? current;
+    const isBetter = draft.costOf(partition, cheapest) < draft.costOf(partition, current) - 1e-4;
+    draft.insert(partition, position, isBetter ? cheapest : current);
+    return isBetter;
+  }
+
+  #mayRebalance(partition: P): boolean {
+    return this.#isInRebalance(partition) && partition.isRebalanced !== true;
+  }
+
+  #mayReorder({ input, cause }: DraftPartition<P>): boolean {
+    return this.#isInRebalance(input) || (cause !== undefined && input.isManual !== true);
+  }
+
+  #isInRebalance(partition: P): boolean {
+    const { rebalance } = this.#input;
+    if (rebalance === undefined || !isMovable(partition)) return false;
+    return rebalance === 'requested' || partition.isManual !== true;
+  }
+
+  /** Returns a replica that the partition must get, or records why it has to wait. */
+  #require(partition: DraftPartition<P>, cause: MoveCause, maxRackMates: number): DraftReplica | undefined {
+    const demand: Demand = { maxRackMates, isOptional: false };
+    const replica = this.#draft.cheapestReplica(partition, demand);
+    if (replica !== undefined) partition.cause ??= cause;
+    else this.#waits.push({ cause, partition: partition.input, ...this.#draft.obstacleOf(partition, demand) });
+    return replica;
+  }
+
+  #checkLeader({ input }: DraftPartition<P>, cause: MoveCause): boolean {
+    if (input.leader < 0) this.#waits.push({ cause, partition: input, obstacle: 'no-leader' });
+    return input.leader >= 0;
+  }
+
+  #fewestRackMates(partition: DraftPartition<P>): number {
+    return Math.min(...this.#draft.candidatesFor(partition).map((broker) => rackMatesOf(partition, broker)));
+  }
+
+  *#moves(): Stepped<Move<P>[]> {
+    const byCause = new Map<MoveCause, Move<P>[]>();
+    for (const { input, original, replicas, cause = 'rebalance' } of this.#partitions) {
+      yield;
+      if (replicas.length === original.length && replicas.every((replica, at) => replica === original[at])) continue;
+      const added = replicas.filter(({ isNew }) => isNew);
+      getOrCreate(byCause, cause, () => []).push({
+        partition: input,
+        cause,
+        replicas: replicas.map(({ broker }) => broker.id),
+        newReplicas: new Map(added.map(({ broker, directory }) => [broker.id, must(directory).id])),
+      });
+    }
+    return moveCauses.flatMap((cause) => byCause.get(cause) ?? []);
+  }
+}
+
+function replicaAt({ partition, position }: Position<PlanPartition>): DraftReplica {
+  return must(partition.replicas[position]);
+}
+
+function demandToReplace(partition: DraftPartition, replica: DraftReplica): Demand {
+  return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true, from: replica };
+}
+
+function isMovable({ leader, isReassigning }: PlanPartition): boolean {
+  return leader >= 0 && isReassigning !== true;
+}
+
+/** Returns the position of the replica that a lower replication factor removes first. */
+function mostDispensable(partition: DraftPartition): number {
+  const { leader, isr } = partition.input;
+  const ranks = partition.replicas.map(({ broker }) => [
+    Number(broker.state === 'lost' || broker.state === 'draining'),
+    Number(!isr.includes(broker.id)),
+    Number(broker.id !== leader),
+    rackMatesOf(partition, broker),
+    broker.replicas,
+  ]);
+  const compare = (a: number[], b: number[]): number => a.map((rank, at) => must(b[at]) - rank).find(Boolean) ?? 0;
+  return ranks.indexOf(must(ranks.toSorted(compare)[0]));
+}
+
+/** One step of the inside-out Fisher-Yates shuffle. */
+function insertAtRandom<T>(list: T[], element: T, random: Random): void {
+  const at = random.below(list.length + 1);
+  list.push(list[at] ?? element);
+  list[at] = element;
+}
