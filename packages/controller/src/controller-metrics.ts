@@ -1,6 +1,7 @@
 /** The controller's metrics, under Kafka's names. Gauges are computed at scrape time from existing counts. */
 import type { Settings } from '@tidelog/config';
 import {
+  must,
   noMetrics,
   RateLimitedLog,
   registerLimit,
@@ -10,12 +11,16 @@ import {
   type World,
 } from '@tidelog/base';
 import { LeaderRecoveryState, type MetadataRecord } from '@tidelog/metadata';
+import { moveCauses } from '@tidelog/protocol';
+import type { Report } from './core/balancer/report.ts';
 import type { ControllerState } from './core/controller-state.ts';
 import { metadataKinds, type LimitedKind } from './core/metadata-limits.ts';
 
 interface Source {
   readonly state: ControllerState;
   readonly isActive: () => boolean;
+  /** Returns undefined on a standby. */
+  readonly balancerReport: () => Report | undefined;
 }
 
 /** The event counters that `Controller` increments. */
@@ -27,7 +32,8 @@ export interface ControllerCounters {
   readonly uncleanLeaderElections: Counter;
 }
 
-export function publishMetrics(metrics: Metrics, { state, isActive }: Source): ControllerCounters {
+export function publishMetrics(metrics: Metrics, { state, isActive, balancerReport }: Source): ControllerCounters {
+  publishBalancerMetrics(metrics, balancerReport);
   const gauge = (name: string, help: string, read: () => number): void =>
     metrics.gaugeOf({ name: `kafka_controller_kafkacontroller_${name}`, help }, read);
   const brokers = (fenced: boolean): number => {
@@ -67,6 +73,24 @@ export function publishMetrics(metrics: Metrics, { state, isActive }: Source): C
       'Number of brokers fenced after a session timeout',
     ),
   };
+}
+
+function publishBalancerMetrics(metrics: Metrics, report: Source['balancerReport']): void {
+  const byCause = (name: string, help: string, field: 'partitions' | 'inProgress' | 'bytes'): void =>
+    metrics.gaugeOf({ name: `tidelog_balancer_${name}`, help, labels: ['cause'] }, () =>
+      moveCauses.map((cause) => [{ cause }, report()?.totals.find((total) => total.cause === cause)?.[field] ?? 0]),
+    );
+  byCause('remaining_partitions', 'Number of partitions that the balancer has yet to reassign', 'partitions');
+  byCause('moving_partitions', 'Number of partitions that the balancer is reassigning', 'inProgress');
+  byCause('remaining_bytes', 'Bytes that the balancer has yet to copy', 'bytes');
+  const help = 'Number of reasons for which the balancer waits';
+  metrics.gaugeOf({ name: 'tidelog_balancer_waits', help, labels: ['cause', 'obstacle'] }, () => {
+    const groups = Map.groupBy(report()?.waits ?? [], ({ cause, obstacle }) => `${cause} ${obstacle}`);
+    return Array.from(groups.values(), (waits) => {
+      const { cause, obstacle } = must(waits[0]);
+      return [{ cause, obstacle }, waits.length];
+    });
+  });
 }
 
 /** Counts the leader elections in a batch of appended records. */

@@ -15,9 +15,11 @@ import {
   Driver,
   firstStepOf,
   logEvent,
+  must,
   noMetrics,
   RateLimitedLog,
   runSteps,
+  Scheduler,
   toError,
   type Logger,
   type Metrics,
@@ -51,6 +53,7 @@ import { envelopeHandler } from './api/envelope.ts';
 import { controllerHandlers } from './api/handlers.ts';
 import { BrokerProbes } from './broker-probes.ts';
 import { countElections, monitorLimits, publishMetrics, type ControllerCounters } from './controller-metrics.ts';
+import { Balancer } from './core/balancer/balancer.ts';
 import { BrokerSessions } from './core/broker-sessions.ts';
 import { ControllerState } from './core/controller-state.ts';
 import { changesPerBatch, type Decision, type DecisionContext, type SteppedDecision } from './core/decision.ts';
@@ -107,6 +110,8 @@ export class Controller {
   #unsubscribe: (() => void) | undefined;
   /** The Raft epoch in which this node is the active controller, or undefined on a standby. */
   #activeEpoch: number | undefined;
+  /** Undefined on a standby. */
+  #balancer: Balancer | undefined;
   #lastAppended = -1;
   #resignedAt = -Infinity;
   readonly #awaitingActivation: (() => void)[] = [];
@@ -135,6 +140,7 @@ export class Controller {
     this.#counters = publishMetrics(options.metrics ?? noMetrics, {
       state: this.#state,
       isActive: () => this.isActive,
+      balancerReport: () => this.#balancer?.report,
     });
     this.#onLimit = monitorLimits({ ...options, state: this.#state });
   }
@@ -184,6 +190,8 @@ export class Controller {
     const log = new RateLimitedLog(world, logger);
     const own = controllerHandlers({
       controller: this,
+      balancer: () => must(this.#balancer),
+      scheduler: Scheduler.of(world),
       authorizer,
       quotas,
       tokenSecret: tokenSecretOf(settings.current['delegation.token.secret.key']),
@@ -432,6 +440,7 @@ export class Controller {
     const { world, settings, bootstrapRecords } = this.#options;
     const now = world.clock.monotonic();
     this.#activeEpoch = epoch;
+    this.#balancer = new Balancer(now);
     const { image } = this.#state;
     this.#sessions.clear({ beginAt: image.offset });
     for (const { id, epoch: brokerEpoch, fenced } of image.cluster.brokers.values()) {
@@ -447,6 +456,7 @@ export class Controller {
     if (!this.isActive) return;
     this.#options.logger.info({ epoch: this.#activeEpoch }, 'resigned as the active controller');
     this.#activeEpoch = undefined;
+    this.#balancer = undefined;
     this.#lastAppended = -1;
     this.#sessions.clear();
     this.#state.revert();
@@ -458,11 +468,14 @@ export class Controller {
     if (!this.isActive) return;
     if (this.#writes.isBusy) return this.#defer(work, dueAt);
     if (work === 'fenceStaleBrokers') return this.#fenceStaleBrokers(dueAt);
-    const { records, unfinished, notice } = decidePeriodic(work, this.#context());
+    const context = this.#context();
+    const decision = work === 'moveReplicas' ? must(this.#balancer).decide(context) : decidePeriodic(work, context);
+    const { records, unfinished, notice, events = [] } = decision;
     runSteps(this.#append(records, true));
     if (records.length >= changesPerBatch) this.#pauseUntilCommitted();
     if (notice !== undefined && work === 'removeExpiredTokens') this.#options.logger.warn({}, notice);
     else if (notice !== undefined) logEvent(this.#options.logger, { event: 'self-healing', message: notice });
+    for (const event of events) logEvent(this.#options.logger, event);
     if (unfinished === true) this.#periodic.submit({ kind: 'unfinished', work });
     else if (work === 'healBrokers')
       this.#resignIf(isOwnBrokerUnhealed, 'its own node, host or rack keeps delaying another broker');

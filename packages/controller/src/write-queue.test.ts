@@ -141,7 +141,8 @@ test('a stall while fencing waits for a write does not expire the other sessions
 test('a heartbeat that waited does not hide that its connection has closed', async () => {
   const { harness, brokerEpoch, create, finish, isFenced } = await slowController();
   const created = create('a');
-  const state = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null };
+  const storage = { offlineLogDirs: [], cordonedLogDirs: null, logDirs: [], logSizes: null };
+  const state = { wantFence: false, wantShutDown: false, ...storage };
   const request = { brokerId: 1, brokerEpoch, currentMetadataOffset: brokerEpoch, progress: noFaults(), ...state };
   const heartbeat = harness.send(BrokerHeartbeat, request, { closed: true, onDisconnect: (callback) => callback() });
   harness.disconnect(1);

@@ -10,7 +10,8 @@ const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - 
 type Partition = ResponseOf<typeof Metadata>['topics'][number]['partitions'][number];
 
 test('the replicas of a permanently lost broker are recreated on another broker', { timeout: 120_000 }, async () => {
-  await using cluster = await createCluster({ brokers: 4, settings: { 'replace.lost.replicas.after.ms': 1000 } });
+  const settings = { 'balancer.mode': 'auto', 'replace.lost.replicas.after.ms': 1000 };
+  await using cluster = await createCluster({ brokers: 4, settings });
   using client = new WireClient(cluster);
   await client.createTopic('t');
   for (let i = 0; i < 20; i++) await client.produce('t', `v${i}`);

@@ -19,6 +19,8 @@ export const eventDefinitions = {
   'isr-shrunk': { kind: 'replica', tone: 'warn' },
   'isr-expanded': { kind: 'replica', tone: 'good' },
   'replicas-changed': { kind: 'replica', tone: 'quiet' },
+  balancer: { kind: 'replica', tone: 'quiet' },
+  'balancer-waiting': { kind: 'replica', tone: 'warn' },
   'topic-changed': { kind: 'topic', tone: 'quiet' },
   'config-changed': { kind: 'config', tone: 'quiet' },
   'rebalance-triggered': { kind: 'group', tone: 'quiet' },

@@ -14,5 +14,5 @@ test('the size of a volume is a safe integer, although Amazon EFS reports 8 EiB'
     syncBuiltinESMExports();
   });
   const max = Number.MAX_SAFE_INTEGER;
-  expect(await new NodeDisk().freeBytesAsync(tmpdir())).toEqual({ total: max, usable: max });
+  expect(await new NodeDisk().freeBytesAsync(tmpdir())).toMatchObject({ total: max, usable: max });
 });

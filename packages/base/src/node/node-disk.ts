@@ -8,6 +8,7 @@
  */
 import type * as Ffi from 'node:ffi';
 import * as fs from 'node:fs';
+import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { DiskQueues } from './node-disk-queue.ts';
 import { optionalSystemCalls } from './node-ffi.ts';
@@ -53,6 +54,7 @@ let sharedQueues: DiskQueues | undefined;
 export class NodeDisk implements Disk {
   readonly #locks = new Map<string, { close(): void }>();
   readonly #privateDirectories = new Set<string>();
+  readonly #volumeIds = new Map<string, string>();
 
   open(path: string, mode: OpenMode): DiskFile {
     return attempt(path, () => new NodeFile(path, fs.openSync(path, openFlags[mode], this.#modeFor(path))));
@@ -212,7 +214,10 @@ export class NodeDisk implements Disk {
   }
 
   async freeBytesAsync(path: string): Promise<VolumeSpace> {
-    return volumeSpaceOf(await promised<fs.StatsFs>(path, (done) => fs.statfs(path, done)));
+    const space = volumeSpaceOf(await promised<fs.StatsFs>(path, (done) => fs.statfs(path, done)));
+    const id = this.#volumeIds.get(path) ?? (await volumeIdOf(path));
+    this.#volumeIds.set(path, id);
+    return { ...space, id };
   }
 
   /**
@@ -352,6 +357,14 @@ function fileStatOf(stat: fs.Stats): FileStat {
 }
 
 /** An elastic file system can report 8 EiB, but only a safe integer can be encoded in a request or response. */
+/** The containers of one Linux machine have different host names, but the same boot ID. */
+async function volumeIdOf(path: string): Promise<string> {
+  const { dev } = await promised<fs.Stats>(path, (done) => fs.stat(path, done));
+  const bootIdPath = '/proc/sys/kernel/random/boot_id';
+  const machine = fs.existsSync(bootIdPath) ? attempt(path, () => fs.readFileSync(bootIdPath, 'utf8')) : hostname();
+  return `${machine.trim()}:${dev}`;
+}
+
 function volumeSpaceOf({ blocks, bavail, bsize }: fs.StatsFs): VolumeSpace {
   const bytesOf = (count: number): number => Math.min(count * bsize, Number.MAX_SAFE_INTEGER);
   return { total: bytesOf(blocks), usable: bytesOf(bavail) };

@@ -55,6 +55,8 @@ export interface FileStat {
 export interface VolumeSpace {
   readonly total: number;
   readonly usable: number;
+  /** Identifies the file system among all machines, if that is possible. */
+  readonly id?: string;
 }
 
 export interface ReplaceOptions {

@@ -38,6 +38,7 @@ function lifecycleWith(deps: Pick<LifecycleDeps, 'world' | 'logger'> & { respond
     },
     offlineLogDirs: () => [],
     cordonedLogDirs: () => [],
+    storage: () => ({ logDirs: [], logSizes: null }),
     progress: () => emptyProgressReport,
     hasMetadataLogFailed: () => false,
     saveEpoch: () => Promise.resolve(),

@@ -65,6 +65,8 @@ export class BreakableCluster implements AsyncDisposable {
         'health.stall.ms': 300,
         // A busy machine can get any broker demoted, and a demotion takes long to end.
         'self.healing.enable': false,
+        'balancer.mode': 'requested',
+        'balancer.max.disk.usage.percent': -1,
         'group.initial.rebalance.delay.ms': 0,
         'offsets.topic.num.partitions': 1,
         'transaction.state.log.num.partitions': 1,

@@ -2,13 +2,14 @@
  * The dependencies of the controller's request handlers, and `writeFor`, which most handlers use to authorize a request
  * and run its write operation.
  */
-import type { Logger, RateLimitedLog } from '@tidelog/base';
+import type { Logger, RateLimitedLog, Scheduler } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { RaftNodeState } from '@tidelog/raft';
 import { clusterResource, type Authorizer, type ClientQuotas, type Operation } from '@tidelog/security';
 import type { TokenSecret } from '@tidelog/security/sasl';
+import type { Balancer } from '../core/balancer/balancer.ts';
 import type { Decision, DecisionContext, SteppedDecision } from '../core/decision.ts';
 
 /** Builds an API's error response for a request that could not be processed, for example with NOT_CONTROLLER. */
@@ -37,6 +38,9 @@ export interface DecisionMaker {
 
 export interface ControllerDeps {
   readonly controller: DecisionMaker;
+  /** Returns the balancer of the current leadership. Call it only in a decision. */
+  readonly balancer: () => Balancer;
+  readonly scheduler: Scheduler;
   readonly authorizer: Authorizer;
   readonly quotas: ClientQuotas;
   /** The delegation token secret, or undefined if delegation tokens are disabled. */

@@ -46,6 +46,8 @@ const forwardable: ReadonlySet<string> = new Set([
   'DescribeQuorum',
   'AddRaftVoter',
   'RemoveRaftVoter',
+  'DescribeBalancer',
+  'AlterBalancer',
   'PromoteCluster',
   'RestoreTopic',
 ]);

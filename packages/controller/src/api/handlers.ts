@@ -33,6 +33,7 @@ import { decideListPartitionReassignments } from '../core/decisions/list-partiti
 import { decideUnregisterBroker } from '../core/decisions/unregister-broker.ts';
 import { decideUnregisterController } from '../core/decisions/unregister-controller.ts';
 import { createAcls, deleteAcls, describeAcls } from './acls.ts';
+import { alterBalancer, describeBalancer } from './balancer.ts';
 import { alterConfigs, incrementalAlterConfigs } from './configs.ts';
 import { pipelined, writeEachFor, writeFor, type ControllerDeps, type Reject } from './controller-deps.ts';
 import { createDelegationToken, expireDelegationToken, renewDelegationToken } from './delegation-tokens.ts';
@@ -78,6 +79,8 @@ export function controllerHandlers(deps: ControllerDeps): readonly BoundHandler[
     ),
     bind(electLeaders, deps),
     bind(alterPartitionReassignments, deps),
+    bind(describeBalancer, deps),
+    bind(alterBalancer, deps),
     bind(createTopics, deps),
     bind(deleteTopics, deps),
     bind(createPartitions, deps),

@@ -7,15 +7,21 @@
 import { overrideOf } from '@tidelog/config';
 import { DirectoryId, type BrokerImage, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 
+export const cordonedKey = 'cordoned.log.dirs';
+
 type Directories = Pick<BrokerImage, 'logDirs' | 'cordonedLogDirs'>;
 
 /**
  * Returns true if the operator has cordoned all of the broker's log directories. The dynamic config is checked too, so
  * that `*` takes effect immediately, even for a broker that is down.
  */
-export function isBrokerCordoned({ cluster, configs }: MetadataImage, brokerId: number): boolean {
-  if (overrideOf('broker', configs.broker(brokerId), 'cordoned.log.dirs')?.join() === '*') return true;
-  return cluster.broker(brokerId)?.cordonedLogDirs.includes(DirectoryId.ALL_CORDONED) === true;
+export function isBrokerCordoned(image: MetadataImage, brokerId: number): boolean {
+  if (hasCordonConfig(image, brokerId)) return true;
+  return image.cluster.broker(brokerId)?.cordonedLogDirs.includes(DirectoryId.ALL_CORDONED) === true;
+}
+
+export function hasCordonConfig({ configs }: MetadataImage, brokerId: number): boolean {
+  return overrideOf('broker', configs.broker(brokerId), cordonedKey)?.join() === '*';
 }
 
 /** Returns true unless all of the broker's log directories are cordoned. */

@@ -3,7 +3,7 @@
  * `ControllerResult`. Later decisions see the records immediately, but the response is sent only after they commit.
  */
 import type { Settings } from '@tidelog/config';
-import type { Millis, Random, Stepped } from '@tidelog/base';
+import type { LogEvent, Millis, Random, Stepped } from '@tidelog/base';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { MetadataBudget } from './metadata-limits.ts';
@@ -70,4 +70,5 @@ export interface PeriodicDecision {
   readonly unfinished?: boolean;
   /** A warning to log. */
   readonly notice?: string | undefined;
+  readonly events?: readonly LogEvent[];
 }

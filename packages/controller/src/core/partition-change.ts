@@ -8,7 +8,14 @@
  * The leader epoch is bumped when the leader changes or a replica is removed. Every record bumps the partition epoch.
  */
 import { assert, sameList, type Uuid } from '@tidelog/base';
-import { DirectoryId, LeaderRecoveryState, type PartitionChangeRecord, type PartitionImage } from '@tidelog/metadata';
+import {
+  DirectoryId,
+  isReassigning,
+  LeaderRecoveryState,
+  ReassignmentCause,
+  type PartitionChangeRecord,
+  type PartitionImage,
+} from '@tidelog/metadata';
 import { sameMembers, without } from './lists.ts';
 
 /**
@@ -37,6 +44,9 @@ export interface PartitionTarget {
   readonly directories?: ReadonlyMap<number, Uuid>;
   /** For a partition without a leader: the candidates for an unclean election, most complete first. */
   readonly lastKnownElr?: readonly number[];
+  readonly isManual?: boolean;
+  /** The cause of the reassignment that the target starts or redirects. */
+  readonly cause?: ReassignmentCause;
 }
 
 export interface PartitionChangeOptions {
@@ -171,7 +181,7 @@ function electLeader(next: NextState, options: PartitionChangeOptions): Elected 
     const mayTakeOver =
       election === 'handover'
         ? rankOf(best) < rankOf(partition.leader)
-        : election === 'preferred' && best === next.replicas[0];
+        : (election === 'preferred' || completesBalancerMove(next, options)) && best === next.replicas[0];
     return clean(isValid(partition.leader) && !mayTakeOver ? partition.leader : best);
   }
   const lastKnown = lastKnownLeader(next, options);
@@ -180,6 +190,12 @@ function electLeader(next: NextState, options: PartitionChangeOptions): Elected 
   const isReplica = (id: number): boolean => next.replicas.includes(id);
   const candidate = election === 'unclean' ? byLoss.find((id) => isReplica(id) && isAcceptableLeader(id)) : undefined;
   return candidate === undefined ? clean(noLeader) : { leader: candidate, unclean: true };
+}
+
+/** The balancer has chosen the preferred leader too, so the leaders spread as its moves complete. */
+function completesBalancerMove(next: NextState, { partition, target }: PartitionChangeOptions): boolean {
+  const isCanceledOrRedirected = target.replicas !== undefined;
+  return partition.cause !== undefined && !isCanceledOrRedirected && next.adding.length + next.removing.length === 0;
 }
 
 function clean(leader: number): Elected {
@@ -206,6 +222,7 @@ function recordOf(next: NextState, options: PartitionChangeOptions): PartitionCh
   if (!sameMembers(next.elr, partition.elr)) change.eligibleLeaderReplicas = next.elr;
   noteLastKnownLeader(change, next, options);
   noteAssignment(change, next, options);
+  noteCause(change, next, options);
   if (next.recovery !== partition.leaderRecoveryState) change.leaderRecoveryState = next.recovery;
   return Object.keys(change).length > 3 ? change : undefined;
 }
@@ -232,6 +249,13 @@ function noteAssignment(change: Change, next: NextState, options: PartitionChang
   }
   if (!sameList(next.adding, partition.addingReplicas)) change.addingReplicas = next.adding;
   if (!sameList(next.removing, partition.removingReplicas)) change.removingReplicas = next.removing;
+}
+
+function noteCause(change: Change, next: NextState, { partition, target }: PartitionChangeOptions): void {
+  const { isManual, cause } = target;
+  if (isManual !== undefined && isManual !== (partition.isManual ?? false)) change.isManual = isManual;
+  if (cause === undefined || !isReassigning({ addingReplicas: next.adding, removingReplicas: next.removing })) return;
+  if (cause !== (partition.cause ?? ReassignmentCause.CLIENT)) change.cause = cause;
 }
 
 /** Returns a replica's log directory: the reported one, else the current one, else the default for a new replica. */

@@ -17,6 +17,8 @@ test('the periodic check elects the remaining leaders if unfencing was only part
     offlineLogDirs: [],
     cordonedLogDirs: null,
     progress: noFaults(),
+    logDirs: [],
+    logSizes: null,
   };
   const { records } = decideBrokerHeartbeat(harness.context, request, 1);
   // Simulate a controller failure between two batches.

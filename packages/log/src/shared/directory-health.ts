@@ -74,6 +74,7 @@ export class DirectoryHealth {
   /** The duration of the latest synchronous write that stalled. */
   #lastStallMs: Millis = 0;
   #pendingBytes = 0;
+  #deletedBytes = 0;
 
   constructor({ path, directoryId, explicitOnly = false }: LogDirectory, freeSpace: FreeSpaceMonitor) {
     this.path = path;
@@ -106,6 +107,15 @@ export class DirectoryHealth {
 
   addPendingBytes(change: number): void {
     this.#pendingBytes += change;
+  }
+
+  /** The size of the deleted logs whose space is not free yet. */
+  get deletedBytes(): number {
+    return this.#deletedBytes;
+  }
+
+  addDeletedBytes(change: number): void {
+    this.#deletedBytes += change;
   }
 
   /** Takes the directory offline because of an error that occurred while `doing` something to a file. */

@@ -3,7 +3,7 @@
  * includes each heartbeat. It is also refreshed when enough bytes were written to reach the next threshold, so a
  * burst of writes cannot fill the disk unnoticed. The owners of the logs decide whether to reject writes.
  */
-import { DiskError, type Logger, type Millis, type World } from '@tidelog/base';
+import { DiskError, type Logger, type Millis, type VolumeSpace, type World } from '@tidelog/base';
 import {
   bytesUntilNextLevel,
   copyableBytes,
@@ -14,11 +14,6 @@ import {
 
 /** An operator frees a disk in several steps, and the first one often ends `isFilling`. */
 const cleanupPeriodMs: Millis = 600_000;
-
-export interface DiskSpace {
-  readonly total: number;
-  readonly usable: number;
-}
 
 export interface FreeSpaceMonitorOptions {
   readonly world: Pick<World, 'disk' | 'clock'>;
@@ -36,7 +31,7 @@ export class FreeSpaceMonitor {
   #isFilling = false;
   #lastFillingAt: Millis = -Infinity;
   #copyableBytes = Infinity;
-  #space: DiskSpace = { total: -1, usable: -1 };
+  #space: VolumeSpace = { total: -1, usable: -1 };
   #query: Promise<void> | undefined;
 
   constructor(options: FreeSpaceMonitorOptions) {
@@ -74,7 +69,7 @@ export class FreeSpaceMonitor {
   }
 
   /** The result of the last successful query. Both values are -1 before the first one. */
-  get space(): DiskSpace {
+  get space(): VolumeSpace {
     return this.#space;
   }
 

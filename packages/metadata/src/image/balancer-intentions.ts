@@ -1,4 +1,5 @@
 /** The work that the balancer has to do, and the cause that a partition records for its reassignment. */
+import type { BrokerSettings } from '@tidelog/config';
 import { ReassignmentCause, type BalancerRecord, type ContentOf } from '../metadata-record.ts';
 import type { PartitionImage } from './topics-image.ts';
 
@@ -13,6 +14,11 @@ export const noIntentions: BalancerIntentions = {
   throttle: 0,
   cancellations: 0,
 };
+
+/** Returns the bytes per second at which each broker may send, and receive, the balancer's new replicas. */
+export function balancerThrottle({ throttle }: BalancerIntentions, settings: BrokerSettings): number {
+  return throttle > 0 ? throttle : settings['balancer.throttled.rate'];
+}
 
 export function isReassigning(partition: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>): boolean {
   return partition.addingReplicas.length > 0 || partition.removingReplicas.length > 0;

@@ -103,7 +103,9 @@ for applications.
 | 1015 | AlterQueue | Brokers | Changes a queue. | \`Write\`, \`Alter\`, \`AlterConfigs\` or \`Delete\` on the topic |
 | 1016 | FetchJobs | Brokers | Finishes jobs, renews locks and acquires jobs. | \`Read\` on the topic and the group |
 | 1017 | AcceptLoss | Brokers | Continues without the lost records of a partition. | \`Alter\` |
-| 1018 | CommitLoss | Controllers | Commits an accepted loss. | \`ClusterAction\` |`;
+| 1018 | CommitLoss | Controllers | Commits an accepted loss. | \`ClusterAction\` |
+| 1019 | DescribeBalancer | Both | Returns the balancer's intentions, moves and waits. | \`Describe\` |
+| 1020 | AlterBalancer | Both | Requests or cancels a drain, a rebalance or a replication factor. | \`Alter\` |`;
 
 const differences = `## Deliberate differences
 

@@ -3,6 +3,7 @@ import { Chunks, must, randomUuid, SeededRandom, zeroUuid } from '@tidelog/base'
 import {
   AddRaftVoter,
   AllocateProducerIds,
+  AlterBalancer,
   AlterClientQuotas,
   AlterConfigs,
   AlterPartition,
@@ -74,6 +75,10 @@ const topicWrites = [
   write(AlterPartitionReassignments, log, async (cluster, name) => {
     await cluster.createTopic(name);
     return { topics: [{ name, partitions: [{ partitionIndex: 0, replicas: [1, 3, 2] }] }] };
+  }),
+  write(AlterBalancer, log, async (cluster, topic) => {
+    await cluster.createTopic(topic);
+    return { drainBrokers: [], replicationFactors: [{ topic, replicationFactor: 3 }] };
   }),
   write(ElectLeaders, log, async (cluster, topic) => {
     await cluster.createTopic(topic);

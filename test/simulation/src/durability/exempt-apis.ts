@@ -5,6 +5,7 @@ export const exemptApis: Readonly<Record<string, readonly string[]>> = {
     'AwaitJobs',
     'ConsumerGroupDescribe',
     'DescribeAcls',
+    'DescribeBalancer',
     'DescribeClientQuotas',
     'DescribeCluster',
     'DescribeConfigs',

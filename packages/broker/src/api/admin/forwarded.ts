@@ -6,6 +6,7 @@ import { zeroUuid } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type Reply, type VersionRange } from '@tidelog/net';
 import {
   AddRaftVoter,
+  AlterBalancer,
   AlterClientQuotas,
   AlterConfigs,
   AlterPartitionReassignments,
@@ -16,6 +17,7 @@ import {
   CreateTopics,
   DeleteAcls,
   DeleteTopics,
+  DescribeBalancer,
   DescribeQuorum,
   ElectLeaders,
   ErrorCode,
@@ -42,6 +44,7 @@ export interface ForwardedDeps extends BrokerLoggerDeps, CordonCheckDeps {
 
 const errorCode = ErrorCode.REQUEST_TIMED_OUT;
 const errorMessage = 'No active controller responded in time, or no broker is active. Run "tidelog doctor" and retry.';
+const noPlan = { errorCode, errorMessage, totals: [], moves: [], waits: [] };
 
 /** Returns the handlers of all forwarded APIs. */
 export function forwardedHandlers(deps: ForwardedDeps): BoundHandler[] {
@@ -64,6 +67,10 @@ export function forwardedHandlers(deps: ForwardedDeps): BoundHandler[] {
     forwarded(deps, ListPartitionReassignments, [0, 0], () => {
       return { errorCode, errorMessage, topics: [] };
     }),
+    forwarded(deps, DescribeBalancer, [0, 0], () => {
+      return { ...noPlan, drainingBrokers: [], joiningBrokers: [], replicationFactors: [], drainedBrokers: [] };
+    }),
+    forwarded(deps, AlterBalancer, [0, 0], () => ({ ...noPlan, brokers: [] })),
     forwarded(deps, UnregisterBroker, [0, 0], () => ({ errorCode, errorMessage })),
     forwarded(deps, UnregisterController, [0, 0], () => ({ errorCode, errorMessage })),
     forwarded(deps, PromoteCluster, [0, 0], () => ({ errorCode, errorMessage })),

@@ -129,7 +129,7 @@ function assigned(
     if (failure !== undefined) return failure;
     const record = newPartitionRecord(context, { topicId: topic.id, partitionId: from + at, replicas });
     if (record === undefined) return rejection(ErrorCode.INVALID_REPLICA_ASSIGNMENT, noneActive(from + at));
-    records.push(record);
+    records.push({ ...record, isManual: true });
   }
   return records;
 }

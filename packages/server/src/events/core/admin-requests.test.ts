@@ -8,6 +8,7 @@ test('the administrative APIs are audited, and no others', () => {
   expect(names.filter((name) => changeFilterOf(name) !== undefined).sort()).toEqual([
     'AcceptLoss',
     'AddRaftVoter',
+    'AlterBalancer',
     'AlterClientQuotas',
     'AlterConfigs',
     'AlterPartitionReassignments',

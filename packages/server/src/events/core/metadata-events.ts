@@ -8,6 +8,7 @@ import {
   Demotion,
   demotionReasons,
   LeaderRecoveryState,
+  ReassignmentCause,
   resourceOfKey,
   type BrokerImage,
   type MetadataChange,
@@ -17,6 +18,15 @@ import {
 
 /** The maximum number of partitions or keys that one event lists. */
 const shownDetails = 20;
+
+const reassignmentReasons: Readonly<Record<ReassignmentCause, string | undefined>> = {
+  [ReassignmentCause.CLIENT]: undefined,
+  [ReassignmentCause.LOST_BROKER]: 'The balancer replaces the replicas of a lost broker.',
+  [ReassignmentCause.REPLICATION_FACTOR]: 'The balancer changes the replication factor.',
+  [ReassignmentCause.DRAIN]: 'The balancer drains a broker.',
+  [ReassignmentCause.DISK_USAGE]: 'The balancer moves replicas off a filling disk.',
+  [ReassignmentCause.REBALANCE]: 'The balancer rebalances the brokers.',
+};
 
 export function metadataEvents(change: MetadataChange): LogEvent[] {
   return [brokerEvents, topicEvents, partitionEvents, configEvents, tokenEvents].flatMap((of) => [...of(change)]);
@@ -186,8 +196,9 @@ function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: Pa
   }
   if (before.replicas.join() !== now.replicas.join()) {
     const moving = `${partition}: ${before.replicas.join(', ')} \u2192 ${now.replicas.join(', ')}`;
+    const reason = reassignmentReasons[now.cause ?? before.cause ?? ReassignmentCause.CLIENT];
     const message = `${now.addingReplicas.length > 0 ? 'started' : 'ended'} a reassignment`;
-    groups.add(message, { event: 'replicas-changed' }, { topic, detail: moving });
+    groups.add(message, { event: 'replicas-changed', ...(reason && { reason }) }, { topic, detail: moving });
   }
 }
 

@@ -1,0 +1,169 @@
+/**
+ * The active controller's loop that moves replicas. docs/design/balancer.md describes its rules.
+ *
+ *    every second ──▶ cancel moves ──▶ find causes ──▶ collect log sizes ──▶ round: plan, then start moves
+ *
+ * It keeps no plan between rounds, so a controller failover loses only its timers.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { counted, must, type LogEvent, type Millis, type Stepped } from '@tidelog/base';
+import { balancerThrottle, type BalancerIntentions } from '@tidelog/metadata';
+import { planMoves } from '@tidelog/metadata/planner';
+import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
+import { isBrokerCordoned } from '../cordoned-directories.ts';
+import type { DecisionContext, PeriodicDecision } from '../decision.ts';
+import { activeBrokers, findCauses, namesOf, rebalanceOf, Stability, type Causes } from './causes.ts';
+import type { ExplainedWait } from './explanations.ts';
+import { planFulfillment } from './intentions.ts';
+import { cancelMoves } from './moves.ts';
+import { planInputOf } from './plan-input.ts';
+import { CopyProgress, emptyReport, loadsOf, reportOf, type Report } from './report.ts';
+import { runRound, type Round } from './round.ts';
+
+type Preview = ResponseInputOf<typeof AlterBalancer>;
+
+/** How often an unchanged cluster is planned again, because sizes change. Moves in progress also need a report. */
+const replanMs = { moving: 3000, waiting: 30_000 };
+/** The pause after a round, as a multiple of its duration. */
+const pauseFactor = 3;
+
+export class Balancer {
+  readonly #stability: Stability;
+  readonly #progress = new CopyProgress();
+  /** The partitions that the current rebalance has moved. */
+  readonly #rebalanced = new Set<string>();
+  #round: { readonly steps: Round; readonly startedAt: Millis } | undefined;
+  /** What the last round was planned from, unless that round has changed it. */
+  #planned: { readonly inputs: readonly unknown[]; readonly causes: Causes; readonly at: Millis } | undefined;
+  #pausedUntil: Millis = -Infinity;
+  #report: Report = emptyReport;
+  #reportedIntentions: BalancerIntentions | undefined;
+  #causeWaits: readonly ExplainedWait[] = [];
+  #loggedWaits: ReadonlySet<string> = new Set();
+
+  /** `now` is the time at which this controller became active. */
+  constructor(now: Millis) {
+    this.#stability = new Stability(now);
+  }
+
+  /** The remaining moves as of the last round, and everything that waits. */
+  get report(): Report {
+    return { ...this.#report, waits: [...this.#causeWaits, ...this.#report.waits] };
+  }
+
+  /** Call it every second, and again soon if the decision is unfinished. */
+  decide(context: DecisionContext): PeriodicDecision {
+    this.#stability.observe(context);
+    const decision = this.#round === undefined ? this.#check(context) : this.#continueRound(context);
+    return { ...decision, events: [...(decision.events ?? []), ...this.#newWaits()] };
+  }
+
+  describe({ image, index, settings }: DecisionContext): ResponseInputOf<typeof DescribeBalancer> {
+    const { balancer: intentions, cluster, topics } = image;
+    const isDrained = (id: number): boolean => isBrokerCordoned(image, id) && index.replicasOn(id) === 0;
+    return {
+      errorCode: ErrorCode.NONE,
+      ...intentions,
+      mode: settings.current['balancer.mode'],
+      throttle: balancerThrottle(intentions, settings.current),
+      replicationFactors: intentions.replicationFactors.flatMap(({ topicId, replicas }) => {
+        const topic = topics.getById(topicId);
+        return topic === undefined ? [] : { topic: topic.name, replicationFactor: replicas };
+      }),
+      drainedBrokers: [...cluster.brokers.keys()].filter(isDrained),
+      isPlanned: this.#reportedIntentions === intentions,
+      ...this.report,
+    };
+  }
+
+  /**
+   * Returns the steps that plan the requests among these intentions, even if they have to wait. Returns undefined until
+   * the brokers have reported their log sizes.
+   */
+  preview(context: DecisionContext, intentions: BalancerIntentions): Stepped<Preview> | undefined {
+    const reports = context.sessions.storage.collectSizes(activeBrokers(context.image), context.now);
+    if (reports === undefined) return undefined;
+    const found = findCauses(context, intentions, this.#stability);
+    const causes = { ...found.causes, ...intentions, rebalance: rebalanceOf(context, intentions) };
+    const inputSteps = planInputOf(context, { causes, reports, rebalanced: this.#rebalanced });
+    return (function* () {
+      const input = yield* inputSteps;
+      const plan = yield* planMoves(input);
+      const inProgress = input.partitions.filter(({ image }) => image.cause !== undefined);
+      const report = yield* reportOf(inProgress, plan);
+      const brokers = yield* loadsOf(input, plan);
+      return { errorCode: ErrorCode.NONE, ...report, waits: [...found.waits, ...report.waits], brokers };
+    })();
+  }
+
+  /** Does the work that needs no plan, and starts a round if there is a cause. */
+  #check(context: DecisionContext): PeriodicDecision {
+    const { image, index, sessions, now } = context;
+    const fulfilled = planFulfillment(context);
+    if (fulfilled.length > 0) return { records: fulfilled, unfinished: true };
+    const { records, reasons, hasMoves } = cancelMoves(context, image.balancer);
+    if (records.length > 0) {
+      const message = `the balancer canceled ${counted(records.length, 'move')}, because ${[...reasons].join(' and ')}`;
+      return { records, events: [{ event: 'balancer', message }] };
+    }
+    const { causes, waits } = findCauses(context, image.balancer, this.#stability);
+    this.#causeWaits = waits;
+    // A broker that starts or stops can call for other moves than those that have been made.
+    if (this.#stability.stableMs(now) === 0 || rebalanceOf(context, image.balancer) === undefined)
+      this.#rebalanced.clear();
+    if (namesOf(causes).length === 0 && !hasMoves) {
+      this.#publish(emptyReport, image.balancer);
+      return { records: [] };
+    }
+    const inputs = [image.cluster, image.balancer, image.configs, index.reassigning.total, index.leaderless.total];
+    if (
+      now < this.#pausedUntil ||
+      this.#hasPlanned({ inputs, causes }, now - replanMs[hasMoves ? 'moving' : 'waiting'])
+    )
+      return { records: [] };
+    const reports = sessions.storage.collectSizes(activeBrokers(image), now);
+    if (reports === undefined) return { records: [] };
+    const steps = runRound(context, {
+      causes,
+      reports,
+      rebalanced: this.#rebalanced,
+      progress: this.#progress,
+      onReport: (report) => this.#publish(report, image.balancer),
+    });
+    this.#round = { steps, startedAt: now };
+    this.#planned = { inputs, causes, at: now };
+    return { records: [], unfinished: true };
+  }
+
+  #hasPlanned({ inputs, causes }: { inputs: readonly unknown[]; causes: Causes }, since: Millis): boolean {
+    const planned = this.#planned;
+    if (planned === undefined || planned.at <= since) return false;
+    return inputs.every((input, at) => input === planned.inputs[at]) && isDeepStrictEqual(causes, planned.causes);
+  }
+
+  #continueRound(context: DecisionContext): PeriodicDecision {
+    const round = must(this.#round);
+    const { done, value: decision } = round.steps.next(context);
+    if (decision.records.length > 0) this.#planned = undefined;
+    if (done !== true) return { ...decision, unfinished: true };
+    this.#round = undefined;
+    this.#pausedUntil = context.now + pauseFactor * (context.now - round.startedAt);
+    return decision;
+  }
+
+  #publish(report: Report, intentions: BalancerIntentions): void {
+    this.#report = report;
+    this.#reportedIntentions = intentions;
+  }
+
+  #newWaits(): LogEvent[] {
+    const lines = this.report.waits.map(({ cause, message, command }) => {
+      return { cause, reason: command === '' ? message : `${message} Run: ${command}` };
+    });
+    const logged = this.#loggedWaits;
+    this.#loggedWaits = new Set(lines.map(({ cause, reason }) => cause + reason));
+    return lines
+      .filter(({ cause, reason }) => !logged.has(cause + reason))
+      .map(({ cause, reason }) => ({ event: 'balancer-waiting', message: `the balancer waits (${cause})`, reason }));
+  }
+}

@@ -1,0 +1,159 @@
+/** Finds the causes for which replicas must move now, and those that have to wait. It reads no partition. */
+import { sameList, type Millis } from '@tidelog/base';
+import type { BalancerIntentions, MetadataImage } from '@tidelog/metadata';
+import { diskLimitsOf, type DiskLimits } from '@tidelog/metadata/planner';
+import type { MoveCause } from '@tidelog/protocol';
+import type { DecisionContext } from '../decision.ts';
+import { without } from '../lists.ts';
+import type { LogDirUsage } from '../storage-reports.ts';
+import * as explain from './explanations.ts';
+
+/** Optional moves wait this long after a broker has started or stopped. A shorter absence needs no operator. */
+export const settleMs: Millis = 60_000;
+
+/** Measures for how long the set of active brokers has not changed, and for how long a broker has been missing. */
+export class Stability {
+  #epochs: readonly number[] = [];
+  #stableSince: Millis;
+  #healthyAt: Millis;
+
+  constructor(now: Millis) {
+    this.#stableSince = now;
+    this.#healthyAt = now;
+  }
+
+  observe(context: DecisionContext): void {
+    const { image, now } = context;
+    const epochs = activeBrokers(image).map((id) => image.cluster.brokerEpoch(id));
+    if (!sameList(epochs, this.#epochs)) this.#stableSince = now;
+    this.#epochs = epochs;
+    if (impairedBrokers(context, image.balancer).length === 0) this.#healthyAt = now;
+  }
+
+  stableMs(now: Millis): Millis {
+    return now - this.#stableSince;
+  }
+
+  impairedMs(now: Millis): Millis {
+    return now - this.#healthyAt;
+  }
+}
+
+export interface Causes {
+  readonly lostBrokers: readonly number[];
+  readonly drainingBrokers: readonly number[];
+  readonly replicationFactors: BalancerIntentions['replicationFactors'];
+  readonly shedsReplicas: boolean;
+  readonly rebalance: 'automatic' | 'requested' | undefined;
+}
+
+export interface FoundCauses {
+  readonly causes: Causes;
+  /** The causes that must wait, which `causes` omits. */
+  readonly waits: readonly explain.ExplainedWait[];
+}
+
+const noCauses: Causes = {
+  lostBrokers: [],
+  drainingBrokers: [],
+  replicationFactors: [],
+  shedsReplicas: false,
+  rebalance: undefined,
+};
+
+export function findCauses(
+  context: DecisionContext,
+  intentions: BalancerIntentions,
+  stability: Stability,
+): FoundCauses {
+  const waits: explain.ExplainedWait[] = [];
+  /** Returns true if nothing holds the cause up. */
+  const proceeds = (cause: MoveCause, explanation: explain.Explanation | undefined): boolean => {
+    if (explanation !== undefined) waits.push({ cause, ...explanation, partitionCount: 0, partitions: [] });
+    return explanation === undefined;
+  };
+  const { now, settings } = context;
+  const mode = settings.current['balancer.mode'];
+  const impaired = impairedBrokers(context, intentions);
+  const offline = impaired.filter((id) => !context.image.cluster.isActive(id));
+  const needsOperator = stability.impairedMs(now) >= settleMs;
+  const untilAvailable = impaired.length > 0 ? { ...explain.unavailable(impaired), needsOperator } : undefined;
+  const untilSettled = untilAvailable ?? (stability.stableMs(now) < settleMs ? explain.settling : undefined);
+
+  const rebalance = rebalanceOf(context, intentions);
+  const untilRebalance = rebalance === 'requested' ? untilAvailable : untilSettled;
+  const rebalances = rebalance !== undefined && proceeds('rebalance', untilRebalance);
+  const shedsReplicas = mode !== 'requested' && hasFillingDisk(context) && proceeds('disk-usage', untilSettled);
+  const untilLost = offline.length > 0 ? untilReplacement(context, offline, stability) : undefined;
+  // A reboot is not worth a report.
+  const isLost = offline.length > 0 && (untilLost === undefined || needsOperator) && proceeds('lost-broker', untilLost);
+  const causes: Causes = {
+    lostBrokers: isLost ? offline : [],
+    drainingBrokers: intentions.drainingBrokers,
+    replicationFactors: intentions.replicationFactors,
+    shedsReplicas,
+    rebalance: rebalances ? rebalance : undefined,
+  };
+  if (mode !== 'paused') return { causes, waits };
+  for (const cause of namesOf(causes)) proceeds(cause, explain.paused);
+  return { causes: noCauses, waits };
+}
+
+export function namesOf(causes: Causes): MoveCause[] {
+  const names: MoveCause[] = [];
+  if (causes.lostBrokers.length > 0) names.push('lost-broker');
+  if (causes.replicationFactors.length > 0) names.push('replication-factor');
+  if (causes.drainingBrokers.length > 0) names.push('drain');
+  if (causes.shedsReplicas) names.push('disk-usage');
+  if (causes.rebalance !== undefined) names.push('rebalance');
+  return names;
+}
+
+export function rebalanceOf(
+  { image, settings }: DecisionContext,
+  { isRebalanceRequested, joiningBrokers }: BalancerIntentions,
+): Causes['rebalance'] {
+  if (isRebalanceRequested) return 'requested';
+  if (settings.current['balancer.mode'] === 'requested') return undefined;
+  return joiningBrokers.some((id) => image.cluster.isActive(id)) ? 'automatic' : undefined;
+}
+
+export function activeBrokers({ cluster }: MetadataImage): number[] {
+  return [...cluster.brokers.keys()].filter((id) => cluster.isActive(id)).sort((a, b) => a - b);
+}
+
+export function diskLimits({ settings }: DecisionContext): DiskLimits {
+  return diskLimitsOf(settings.current['balancer.max.disk.usage.percent']);
+}
+
+/** Returns the brokers that are offline or demoted, and have replicas that are meant to stay. */
+function impairedBrokers({ image: { cluster }, index }: DecisionContext, intentions: BalancerIntentions): number[] {
+  const staying = without(index.holders(), intentions.drainingBrokers);
+  return staying.filter((id) => !cluster.isActive(id) || cluster.isDemoted(id)).sort((a, b) => a - b);
+}
+
+/** Explains why the replicas of the offline brokers are not replaced now. */
+function untilReplacement(
+  { settings, now }: DecisionContext,
+  offline: readonly number[],
+  stability: Stability,
+): explain.Explanation | undefined {
+  const delayMs = settings.current['replace.lost.replicas.after.ms'];
+  if (delayMs < 0 || settings.current['balancer.mode'] === 'requested') return explain.replacementDisabled(offline);
+  if (offline.length > 1) return explain.severalOffline(offline);
+  if (stability.stableMs(now) >= delayMs) return undefined;
+  // Other brokers can restart the delay again and again.
+  return { ...explain.replacementDelay(offline, delayMs), needsOperator: stability.impairedMs(now) > 2 * delayMs };
+}
+
+/** Returns true if a volume must shed replicas. Brokers that all share one volume, as on a laptop, gain nothing. */
+function hasFillingDisk(context: DecisionContext): boolean {
+  const directories = activeBrokers(context.image).flatMap((id) => context.sessions.storage.logDirsOf(id));
+  const volumes = [...Map.groupBy(directories, ({ volume }) => volume).values()];
+  const { shed } = diskLimits(context);
+  const isFilling = (volume: readonly LogDirUsage[]): boolean => {
+    const deletedBytes = volume.reduce((sum, directory) => sum + directory.deletedBytes, 0);
+    return volume.some(({ usedBytes, totalBytes }) => (usedBytes - deletedBytes) / totalBytes > shed);
+  };
+  return volumes.length > 1 && volumes.some(isFilling);
+}

@@ -1,0 +1,103 @@
+/** The texts that explain why a move waits. The log, the CLI, `doctor` and the console all show them. */
+import type { Millis } from '@tidelog/base';
+import type { Blocked } from '@tidelog/metadata/planner';
+import type { DescribeBalancer, MoveCause, Obstacle, ResponseOf } from '@tidelog/protocol';
+
+export type ExplainedWait = Readonly<ResponseOf<typeof DescribeBalancer>['waits'][number]>;
+
+export interface Explanation {
+  readonly obstacle: Obstacle;
+  readonly message: string;
+  readonly command: string;
+  readonly needsOperator: boolean;
+}
+
+const alterDefault = 'tidelog configs alter --entity-type brokers --entity-default --add-config';
+
+export const paused: Explanation = {
+  obstacle: 'paused',
+  message: 'The balancer is paused (balancer.mode), so it starts no move and copies no records.',
+  command: `${alterDefault} balancer.mode=auto`,
+  needsOperator: true,
+};
+
+export const settling: Explanation = {
+  obstacle: 'settling',
+  message: 'A broker or controller has just started or stopped. The moves start after a minute without such a change.',
+  command: '',
+  needsOperator: false,
+};
+
+export function unavailable(brokerIds: readonly number[]): Explanation {
+  const message = `${subject(brokerIds)} offline or demoted. Repair a broker that will return, and drain any other.`;
+  return { obstacle: 'broker-unavailable', message, command: drain(brokerIds), needsOperator: true };
+}
+
+export function replacementDisabled(offline: readonly number[]): Explanation {
+  const message =
+    `${subject(offline)} offline, and balancer.mode or replace.lost.replicas.after.ms disables the replacement of ` +
+    'lost replicas. Drain a broker that will not return.';
+  return { obstacle: 'paused', message, command: drain(offline), needsOperator: true };
+}
+
+export function severalOffline(offline: readonly number[]): Explanation {
+  const message =
+    `${subject(offline)} offline. That suggests the outage of a host or zone, so their replicas are not replaced ` +
+    'automatically. Drain the brokers that will not return.';
+  return { obstacle: 'broker-unavailable', message, command: drain(offline), needsOperator: true };
+}
+
+export function replacementDelay(offline: readonly number[], delayMs: Millis): Explanation {
+  const message =
+    `${subject(offline)} offline. Its replicas count as lost when no broker or controller has started or stopped for ` +
+    `${delayMs} ms (replace.lost.replicas.after.ms). If it will not return, drain it to start earlier.`;
+  return { obstacle: 'settling', message, command: drain(offline), needsOperator: false };
+}
+
+export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
+  const message =
+    `The new replicas on broker ${brokerId} have not come closer to their leaders for a minute. If producers write ` +
+    `more than the limit of ${bytesPerSecond} bytes per second, raise balancer.throttled.rate, or the --throttle of ` +
+    "your command. Otherwise check that broker's log.";
+  return { obstacle: 'stalled', message, command: '', needsOperator: true };
+}
+
+/** Explains an obstacle of single partitions, or of a volume that cannot shed replicas. */
+export function blocked(cause: MoveCause, { obstacle, brokerId = -1 }: Blocked): Explanation {
+  return { obstacle, needsOperator: true, command: '', message: messageOf(cause, obstacle, brokerId) };
+}
+
+function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): string {
+  // A new broker restarts the delay of a lost broker, but a drain has none.
+  const addBroker =
+    cause === 'lost-broker' ? 'If the lost broker will not return, drain it and add a broker' : 'Add a broker';
+  switch (obstacle) {
+    case 'too-few-brokers':
+      return `Every broker that accepts replicas already has one of these partitions. ${addBroker}.`;
+    case 'racks':
+      return `Every other broker would reduce the racks of these partitions. ${addBroker} in the same rack.`;
+    case 'broker-unavailable':
+      return (
+        `These partitions need broker ${brokerId}, which is offline or demoted. Repair it. If it will not return, ` +
+        'drain and unregister it.'
+      );
+    case 'replica-limit':
+      return `Broker ${brokerId} has the maximum number of replicas. Raise its memory or add a broker.`;
+    case 'no-leader':
+      return 'These partitions have no leader to copy from, so they keep their replicas. Start one of their brokers.';
+    default:
+      return cause === 'disk-usage'
+        ? `A disk of broker ${brokerId} is filling, and no replica on it can move. Other brokers have those partitions ` +
+            'already, are in the wrong rack or lack space, or the assignments are manual. Add disk space or a broker.'
+        : `These partitions would fill the disks of broker ${brokerId} beyond balancer.max.disk.usage.percent. Free ` +
+            'disk space, add a broker, or raise that limit.';
+  }
+}
+
+function subject(brokerIds: readonly number[]): string {
+  return brokerIds.length === 1 ? `Broker ${brokerIds.join()} is` : `Brokers ${brokerIds.join(', ')} are`;
+}
+
+function drain(brokerIds: readonly number[]): string {
+  return `tidelog brokers drain ${brokerIds.join(' ')}`;
+}

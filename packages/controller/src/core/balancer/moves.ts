@@ -1,0 +1,166 @@
+/** Starts and cancels the balancer's reassignments. */
+import { getOrCreate, must } from '@tidelog/base';
+import {
+  ReassignmentCause,
+  type BalancerIntentions,
+  type PartitionChangeRecord,
+  type PartitionImage,
+  type TopicImage,
+} from '@tidelog/metadata';
+import type { Move } from '@tidelog/metadata/planner';
+import type { MoveCause } from '@tidelog/protocol';
+import { isBrokerCordoned } from '../cordoned-directories.ts';
+import { changesPerBatch, type DecisionContext } from '../decision.ts';
+import { reassignmentTarget } from '../decisions/alter-partition-reassignments.ts';
+import { without } from '../lists.ts';
+import { noLeader } from '../partition-change.ts';
+import { planChange, topicsOf } from '../partition-changes.ts';
+import { minInSyncReplicas } from '../topic-settings.ts';
+import { diskLimits, rebalanceOf } from './causes.ts';
+import type { PartitionToPlan } from './plan-input.ts';
+
+export type PlannedMove = Move<PartitionToPlan>;
+
+const storedCauses: Readonly<Record<MoveCause, ReassignmentCause>> = {
+  'lost-broker': ReassignmentCause.LOST_BROKER,
+  'replication-factor': ReassignmentCause.REPLICATION_FACTOR,
+  drain: ReassignmentCause.DRAIN,
+  'disk-usage': ReassignmentCause.DISK_USAGE,
+  rebalance: ReassignmentCause.REBALANCE,
+};
+const causeNames = new Map(Object.entries(storedCauses).map(([name, stored]) => [stored, name as MoveCause]));
+
+/** Returns the cause of the balancer's move that is in progress, if there is one. */
+export function causeOf({ cause }: Pick<PartitionImage, 'cause'>): MoveCause | undefined {
+  return cause === undefined ? undefined : causeNames.get(cause);
+}
+
+/** Returns true unless the move only changes the order of the replicas. */
+export function changesBrokers({ partition, replicas, newReplicas }: PlannedMove): boolean {
+  return newReplicas.size > 0 || replicas.length !== partition.replicas.length;
+}
+
+/**
+ * Limits what each broker copies at a time, so that partitions complete one after another, and later rounds can plan
+ * with newer sizes. Each cause has its own limits, so that a stalled move does not delay a repair.
+ */
+export class CopyWindows {
+  static readonly #max = { replicas: 250, bytes: 2 ** 30 };
+  readonly #windows = new Map<string, { replicas: number; bytes: number }>();
+
+  /** An empty window admits a partition of any size. */
+  admits(cause: MoveCause, brokerId: number, bytes: number): boolean {
+    const window = this.#windowOf(cause, brokerId);
+    const max = CopyWindows.#max;
+    return window.replicas < max.replicas && (window.bytes === 0 || window.bytes + bytes <= max.bytes);
+  }
+
+  add(cause: MoveCause, brokerId: number, bytes: number): void {
+    const window = this.#windowOf(cause, brokerId);
+    window.replicas++;
+    window.bytes += bytes;
+  }
+
+  #windowOf(cause: MoveCause, brokerId: number): { replicas: number; bytes: number } {
+    return getOrCreate(this.#windows, `${cause} ${brokerId}`, () => ({ replicas: 0, bytes: 0 }));
+  }
+}
+
+/** Returns the record that starts a move, or undefined if the plan is outdated for its partition. */
+export function startMove(context: DecisionContext, move: PlannedMove): PartitionChangeRecord | undefined {
+  const { topicId, partition: partitionId, image: planned } = move.partition;
+  const topic = context.image.topics.getById(topicId);
+  const partition = topic?.partitions.get(partitionId);
+  if (topic === undefined || partition?.partitionEpoch !== planned.partitionEpoch) return undefined;
+  // A replica that an earlier move is removing already has a directory.
+  const directories = new Map([...move.newReplicas].filter(([id]) => !partition.replicas.includes(id)));
+  if (directories.keys().some((id) => isBrokerCordoned(context.image, id))) return undefined;
+  const target = {
+    ...reassignmentTarget(partition, move.replicas),
+    directories,
+    cause: storedCauses[move.cause],
+    ...(move.cause === 'rebalance' && { isManual: false }),
+  };
+  return planChange(context, { topic, partitionId, partition, target, election: 'online' });
+}
+
+export interface Cancellations {
+  readonly records: readonly PartitionChangeRecord[];
+  /** The reasons, each once. */
+  readonly reasons: ReadonlySet<string>;
+  /** True if any of the balancer's moves was in progress. */
+  readonly hasMoves: boolean;
+}
+
+/** Cancels the moves whose cause is gone under these intentions, and those whose target disk has reached the limit. */
+export function cancelMoves(context: DecisionContext, intentions: BalancerIntentions): Cancellations {
+  const records: PartitionChangeRecord[] = [];
+  const reasons = new Set<string>();
+  let hasMoves = false;
+  const resized = new Set(intentions.replicationFactors.map(({ topicId }) => topicId));
+  for (const topic of topicsOf(context, context.index.reassigning.topics())) {
+    for (const [partitionId, partition] of topic.partitions) {
+      if (partition.cause === undefined) continue;
+      hasMoves = true;
+      const reason =
+        whyObsolete(context, intentions, { partition, isResized: resized.has(topic.id) }) ??
+        whyFull(context, partition);
+      if (reason === undefined || !canCancel(context, topic, partition)) continue;
+      const { addingReplicas } = partition;
+      const replicas = without(partition.replicas, addingReplicas);
+      const target = {
+        replicas,
+        isr: without(partition.isr, addingReplicas),
+        addingReplicas: [],
+        removingReplicas: [],
+      };
+      records.push(must(planChange(context, { topic, partitionId, partition, target, election: 'online' })));
+      reasons.add(reason);
+      if (records.length === 4 * changesPerBatch) return { records, reasons, hasMoves };
+    }
+  }
+  return { records, reasons, hasMoves };
+}
+
+function whyObsolete(
+  context: DecisionContext,
+  intentions: BalancerIntentions,
+  { partition, isResized }: { readonly partition: PartitionImage; readonly isResized: boolean },
+): string | undefined {
+  const { removingReplicas } = partition;
+  switch (causeOf(partition)) {
+    case 'lost-broker':
+      return removingReplicas.every((id) => context.image.cluster.isActive(id)) ? 'no lost replica remains' : undefined;
+    case 'drain':
+      return removingReplicas.some((id) => intentions.drainingBrokers.includes(id)) ? undefined : 'the drain has ended';
+    case 'replication-factor':
+      return isResized ? undefined : 'the replication factor is no longer requested';
+    case 'rebalance':
+      return rebalanceOf(context, intentions) === undefined ? 'the rebalance has ended' : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function whyFull(context: DecisionContext, partition: PartitionImage): string | undefined {
+  const { cancel } = diskLimits(context);
+  for (const brokerId of without(partition.addingReplicas, partition.isr)) {
+    const directories = context.sessions.storage.logDirsOf(brokerId);
+    const assigned = partition.directories[partition.replicas.indexOf(brokerId)];
+    const known = directories.filter(({ directoryId }) => directoryId === assigned);
+    // A replica on a full disk has a reserved directory ID.
+    const candidates = known.length > 0 ? known : directories;
+    if (candidates.some(({ usedBytes, totalBytes }) => usedBytes / totalBytes >= cancel))
+      return `the disk of broker ${brokerId} has reached balancer.max.disk.usage.percent`;
+  }
+  return undefined;
+}
+
+/** A cancellation drops the adding replicas, so the partition must not depend on them for its committed records. */
+function canCancel(context: DecisionContext, topic: TopicImage, partition: PartitionImage): boolean {
+  const { leader, replicas, isr, elr, addingReplicas } = partition;
+  if (leader === noLeader) return false;
+  if (!addingReplicas.some((id) => isr.includes(id) || elr.includes(id))) return true;
+  const needed = Math.min(minInSyncReplicas(context, topic.name), replicas.length - addingReplicas.length);
+  return without(isr, addingReplicas).length >= needed;
+}

@@ -1,0 +1,162 @@
+/** Combines the metadata image with the brokers' log sizes into the input of the planner. */
+import { getOrCreate, zeroUuid, type Stepped, type Uuid } from '@tidelog/base';
+import {
+  isReassigning,
+  LeaderRecoveryState,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicImage,
+} from '@tidelog/metadata';
+import type { PlanBroker, PlanBrokerState, PlanInput, PlanPartition, Volume } from '@tidelog/metadata/planner';
+import { isBrokerCordoned } from '../cordoned-directories.ts';
+import type { DecisionContext } from '../decision.ts';
+import { without } from '../lists.ts';
+import { noLeader } from '../partition-change.ts';
+import type { SizeReport } from '../storage-reports.ts';
+import { diskLimits, type Causes } from './causes.ts';
+
+export interface PartitionToPlan extends PlanPartition {
+  readonly topicId: Uuid;
+  readonly image: PartitionImage;
+  /** The bytes that the adding replicas have yet to copy. */
+  readonly missingBytes: number;
+}
+
+export interface Sources {
+  readonly causes: Causes;
+  readonly reports: ReadonlyMap<number, SizeReport>;
+  /** The `partitionKey` of each partition that the current rebalance has moved. */
+  readonly rebalanced: ReadonlySet<string>;
+}
+
+type ProjectedVolume = { -readonly [K in keyof Volume]: Volume[K] };
+
+/** One broker's log of a partition. */
+interface Copy {
+  readonly brokerId: number;
+  readonly directoryId: Uuid;
+  readonly bytes: number;
+}
+
+export function partitionKey(topicId: Uuid, partition: number): string {
+  return `${topicId}:${partition}`;
+}
+
+/** Reads the controller's mutable state at once. The steps use only the immutable image. */
+export function planInputOf(context: DecisionContext, sources: Sources): Stepped<PlanInput<PartitionToPlan>> {
+  const { image, index, settings } = context;
+  const { causes, reports } = sources;
+  const volumes = volumesByDirectory(reports);
+  const ids = new Set([...image.cluster.brokers.keys(), ...index.holders()]);
+  const brokers = Array.from(ids, (id): PlanBroker => {
+    const { rack = null, cordonedLogDirs = [] } = image.cluster.broker(id) ?? {};
+    const directories = (reports.get(id)?.logDirs ?? []).flatMap(({ directoryId }) => {
+      const volume = volumes.get(directoryId);
+      return volume === undefined ? [] : { id: directoryId, volume, isCordoned: cordonedLogDirs.includes(directoryId) };
+    });
+    return { id, rack, state: stateOf(image, causes, id), directories };
+  });
+  const input = {
+    brokers: brokers.sort((a, b) => a.id - b.id),
+    rebalance: causes.rebalance,
+    shedsReplicas: causes.shedsReplicas,
+    diskLimits: diskLimits(context),
+    maxReplicasPerBroker: settings.stateLimit('broker_replicas').max(),
+  };
+  return (function* () {
+    return { ...input, partitions: yield* partitionsOf(image, sources, volumes) };
+  })();
+}
+
+function stateOf(image: MetadataImage, causes: Causes, brokerId: number): PlanBrokerState {
+  const { cluster } = image;
+  if (causes.drainingBrokers.includes(brokerId)) return 'draining';
+  if (causes.lostBrokers.includes(brokerId)) return 'lost';
+  if (cluster.broker(brokerId) === undefined || isBrokerCordoned(image, brokerId)) return 'cordoned';
+  return cluster.isActive(brokerId) && !cluster.isDemoted(brokerId) ? 'available' : 'unavailable';
+}
+
+function volumesByDirectory(reports: Sources['reports']): ReadonlyMap<Uuid, ProjectedVolume> {
+  const volumes = new Map<Uuid, ProjectedVolume>();
+  const directories = [...reports.values()].flatMap(({ logDirs }) => logDirs);
+  for (const shared of Map.groupBy(directories, ({ volume }) => volume).values()) {
+    const totalBytes = Math.min(...shared.map((directory) => directory.totalBytes));
+    const peakBytes = Math.max(...shared.map((directory) => directory.usedBytes));
+    const usedBytes = shared.reduce((rest, directory) => rest - directory.deletedBytes, peakBytes);
+    const volume = { totalBytes, usedBytes, peakBytes };
+    for (const { directoryId } of shared) volumes.set(directoryId, volume);
+  }
+  return volumes;
+}
+
+function* partitionsOf(
+  image: MetadataImage,
+  { causes, reports, rebalanced }: Sources,
+  volumes: ReadonlyMap<Uuid, ProjectedVolume>,
+): Stepped<PartitionToPlan[]> {
+  const copiesByKey = new Map<string, Copy[]>();
+  for (const [brokerId, { logSizes }] of reports) {
+    for (const { topicId, partition, directoryId, bytes } of logSizes) {
+      getOrCreate(copiesByKey, partitionKey(topicId, partition), () => []).push({ brokerId, directoryId, bytes });
+      yield;
+    }
+  }
+  const factors = new Map(causes.replicationFactors.map(({ topicId, replicas }) => [topicId, replicas]));
+  const partitions: PartitionToPlan[] = [];
+  for (const topic of image.topics) {
+    for (const [partitionId, partition] of topic.partitions) {
+      const key = partitionKey(topic.id, partitionId);
+      const copies = copiesByKey.get(key) ?? [];
+      const toPlan = partitionOf(topic, { partitionId, partition, copies });
+      project(toPlan, copies, volumes);
+      partitions.push({ ...toPlan, replicationFactor: factors.get(topic.id), isRebalanced: rebalanced.has(key) });
+      yield;
+    }
+  }
+  return partitions;
+}
+
+function partitionOf(
+  topic: TopicImage,
+  { partitionId, partition, copies }: { partitionId: number; partition: PartitionImage; copies: readonly Copy[] },
+): PartitionToPlan {
+  const replicas = without(partition.replicas, partition.removingReplicas);
+  const bytes = Math.max(0, ...copies.map((copy) => copy.bytes));
+  const missingOn = (id: number): number => bytes - (copies.find(({ brokerId }) => brokerId === id)?.bytes ?? 0);
+  // A recovering leader may still be downloading its log, so its size is unknown.
+  const isRecovering = partition.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+  return {
+    topic: topic.name,
+    topicId: topic.id,
+    partition: partitionId,
+    image: partition,
+    replicas,
+    directories: replicas.map((id) => partition.directories[partition.replicas.indexOf(id)] ?? zeroUuid),
+    bytes,
+    missingBytes: without(partition.addingReplicas, partition.isr).reduce((sum, id) => sum + missingOn(id), 0),
+    leader: isRecovering ? noLeader : partition.leader,
+    isr: partition.isr,
+    isManual: partition.isManual,
+    isReassigning: isReassigning(partition),
+  };
+}
+
+/** Charges the volumes for the bytes that the partition's replicas still lack, and credits the logs that will go. */
+function project(
+  { replicas, directories = [], bytes }: PartitionToPlan,
+  copies: readonly Copy[],
+  volumes: ReadonlyMap<Uuid, ProjectedVolume>,
+): void {
+  for (const copy of copies) {
+    const volume = volumes.get(copy.directoryId);
+    if (volume !== undefined && !replicas.includes(copy.brokerId)) volume.usedBytes -= copy.bytes;
+  }
+  for (const [position, id] of replicas.entries()) {
+    const copy = copies.find(({ brokerId }) => brokerId === id);
+    const volume = volumes.get(copy?.directoryId ?? directories[position] ?? zeroUuid);
+    if (volume === undefined) continue;
+    const missingBytes = bytes - (copy?.bytes ?? 0);
+    volume.usedBytes += missingBytes;
+    volume.peakBytes += missingBytes;
+  }
+}

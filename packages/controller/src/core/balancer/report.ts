@@ -1,0 +1,166 @@
+/** Summarizes a plan and the moves in progress for DescribeBalancer, a dry run and the metrics. */
+import { getOrCreate, must, type Millis, type Stepped } from '@tidelog/base';
+import type { MetadataImage } from '@tidelog/metadata';
+import type { Plan, PlanInput } from '@tidelog/metadata/planner';
+import { maxListedMoves, type AlterBalancer, type MoveCause, type ResponseOf } from '@tidelog/protocol';
+import { without } from '../lists.ts';
+import { settleMs } from './causes.ts';
+import * as explain from './explanations.ts';
+import { causeOf } from './moves.ts';
+import { partitionKey, type PartitionToPlan } from './plan-input.ts';
+
+type Response = ResponseOf<typeof AlterBalancer>;
+export type Report = Readonly<Pick<Response, 'totals' | 'moves' | 'waits'>>;
+
+export const emptyReport: Report = { totals: [], moves: [], waits: [] };
+
+const maxListedPartitions = 10;
+
+/** Explains why a move in progress does not complete. Returns undefined if it advances. */
+export type ExplainMove = (partition: PartitionToPlan, cause: MoveCause) => explain.Explanation | undefined;
+
+export function* reportOf(
+  inProgress: readonly PartitionToPlan[],
+  plan: Plan<PartitionToPlan>,
+  explainMove: ExplainMove = () => undefined,
+): Stepped<Report> {
+  const report = new ReportBuilder();
+  // A move that the plan redirects counts only once.
+  const planned = new Set(plan.moves.map(({ partition }) => partition));
+  for (const partition of inProgress.filter((one) => !planned.has(one))) {
+    const { replicas, isr, addingReplicas } = partition.image;
+    const cause = must(causeOf(partition.image));
+    const move = { from: without(replicas, addingReplicas), to: partition.replicas, bytes: partition.missingBytes };
+    report.addMove(partition, { ...move, cause, isStarted: true }, without(addingReplicas, isr).length);
+    const explanation = explainMove(partition, cause);
+    if (explanation !== undefined) report.addWait(cause, explanation, partition);
+    yield;
+  }
+  for (const { partition, cause, replicas, newReplicas } of plan.moves) {
+    const move = { from: partition.replicas, to: replicas, bytes: newReplicas.size * partition.bytes };
+    report.addMove(partition, { ...move, cause, isStarted: false }, newReplicas.size);
+    yield;
+  }
+  for (const wait of plan.waits) {
+    report.addWait(wait.cause, explain.blocked(wait.cause, wait), wait.partition);
+    yield;
+  }
+  return report.build();
+}
+
+/** Returns the load of each broker before and after the plan. The moves in progress count as complete in both. */
+export function* loadsOf(
+  { brokers, partitions }: PlanInput<PartitionToPlan>,
+  { moves }: Plan<PartitionToPlan>,
+): Stepped<Response['brokers']> {
+  const none = { replicas: 0, leaders: 0, bytes: 0 };
+  const loads = new Map(
+    brokers.map(({ id, rack }) => [id, { brokerId: id, rack, before: { ...none }, after: { ...none } }]),
+  );
+  const targets = new Map(moves.map(({ partition, replicas }) => [partition, replicas]));
+  const count = (side: 'before' | 'after', replicas: readonly number[], bytes: number): void => {
+    for (const id of replicas) {
+      const load = must(loads.get(id))[side];
+      load.replicas++;
+      load.bytes += bytes;
+      if (id === replicas[0]) load.leaders++;
+    }
+  };
+  for (const partition of partitions) {
+    count('before', partition.replicas, partition.bytes);
+    count('after', targets.get(partition) ?? partition.replicas, partition.bytes);
+    yield;
+  }
+  return [...loads.values()];
+}
+
+/**
+ * Notices a broker whose new replicas do not catch up. They share one rate limit, so the broker makes progress while
+ * any of them lacks fewer bytes than ever before.
+ */
+export class CopyProgress {
+  #leastMissing = new Map<string, number>();
+  #progressAt = new Map<number, Millis>();
+
+  observe(inProgress: readonly PartitionToPlan[], now: Millis): void {
+    const leastMissing = new Map<string, number>();
+    const progressAt = new Map<number, Millis>();
+    for (const { topicId, partition, image, missingBytes } of inProgress) {
+      const key = partitionKey(topicId, partition);
+      const least = this.#leastMissing.get(key) ?? Infinity;
+      leastMissing.set(key, Math.min(least, missingBytes));
+      for (const id of without(image.addingReplicas, image.isr)) {
+        const before = progressAt.get(id) ?? this.#progressAt.get(id) ?? now;
+        progressAt.set(id, missingBytes < least ? now : before);
+      }
+    }
+    this.#leastMissing = leastMissing;
+    this.#progressAt = progressAt;
+  }
+
+  /** Explains why a move in progress does not complete. Returns undefined if it advances. */
+  explain(
+    partition: PartitionToPlan,
+    cause: MoveCause,
+    { image, now, throttle }: { readonly image: MetadataImage; readonly now: Millis; readonly throttle: number },
+  ): explain.Explanation | undefined {
+    if (partition.leader < 0) return explain.blocked(cause, { obstacle: 'no-leader' });
+    const copying = without(partition.image.addingReplicas, partition.isr);
+    // After the copy, a move can still wait for its other replicas to be in sync.
+    const awaited = copying.length > 0 ? copying : without(partition.replicas, partition.isr);
+    const offline = awaited.find((id) => !image.cluster.isActive(id));
+    if (offline !== undefined) return explain.blocked(cause, { obstacle: 'broker-unavailable', brokerId: offline });
+    const stalled = copying.find((id) => now - (this.#progressAt.get(id) ?? now) >= settleMs);
+    return stalled === undefined ? undefined : explain.stalled(stalled, throttle);
+  }
+}
+
+interface ListedMove {
+  readonly cause: MoveCause;
+  readonly from: readonly number[];
+  readonly to: readonly number[];
+  readonly bytes: number;
+  readonly isStarted: boolean;
+}
+
+class ReportBuilder {
+  readonly #totals = new Map<MoveCause, Report['totals'][number]>();
+  readonly #moves: Report['moves'][number][] = [];
+  readonly #waits = new Map<string, explain.ExplainedWait>();
+
+  addMove({ topic, partition }: PartitionToPlan, move: ListedMove, newReplicas: number): void {
+    const { cause, from, to, bytes, isStarted } = move;
+    const total = getOrCreate(this.#totals, cause, () => ({
+      cause,
+      partitions: 0,
+      inProgress: 0,
+      newReplicas: 0,
+      bytes: 0,
+    }));
+    this.#totals.set(cause, {
+      cause,
+      partitions: total.partitions + 1,
+      inProgress: total.inProgress + Number(isStarted),
+      newReplicas: total.newReplicas + newReplicas,
+      bytes: total.bytes + bytes,
+    });
+    if (this.#moves.length < maxListedMoves)
+      this.#moves.push({ topic, partition, ...move, from: [...from], to: [...to] });
+  }
+
+  addWait(cause: MoveCause, explanation: explain.Explanation, waiting: PartitionToPlan | undefined): void {
+    const key = `${cause} ${explanation.message}`;
+    const { partitionCount = 0, partitions = [] } = this.#waits.get(key) ?? {};
+    const added = waiting === undefined ? [] : [{ topic: waiting.topic, partition: waiting.partition }];
+    this.#waits.set(key, {
+      cause,
+      ...explanation,
+      partitionCount: partitionCount + added.length,
+      partitions: [...partitions, ...added].slice(0, maxListedPartitions),
+    });
+  }
+
+  build(): Report {
+    return { totals: [...this.#totals.values()], moves: this.#moves, waits: [...this.#waits.values()] };
+  }
+}

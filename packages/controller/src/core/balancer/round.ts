@@ -1,0 +1,161 @@
+/** One round of the balancer: it plans from one metadata image, and then starts the moves that fit. */
+import { counted, must, type LogEvent, type Stepped, type Uuid } from '@tidelog/base';
+import { balancerThrottle, type MetadataRecord } from '@tidelog/metadata';
+import { planMoves } from '@tidelog/metadata/planner';
+import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
+import { filterEach, without } from '../lists.ts';
+import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
+import type { Causes } from './causes.ts';
+import { paused } from './explanations.ts';
+import { planFulfillment, planJoin } from './intentions.ts';
+import { causeOf, changesBrokers, CopyWindows, startMove, type PlannedMove } from './moves.ts';
+import { partitionKey, planInputOf, type PartitionToPlan, type Sources } from './plan-input.ts';
+import { reportOf, type CopyProgress, type Report } from './report.ts';
+
+/** Each step gets the current context and returns one decision, which the controller appends before the next step. */
+export type Round = Generator<PeriodicDecision, PeriodicDecision, DecisionContext>;
+
+export interface RoundOptions extends Sources {
+  /** The round adds the partitions that it moves in a rebalance. */
+  readonly rebalanced: Set<string>;
+  readonly progress: CopyProgress;
+  readonly onReport: (report: Report) => void;
+}
+
+interface Planned {
+  /** The moves that change a partition's brokers, and fit into the copy windows. */
+  readonly starting: readonly PlannedMove[];
+  /** Present if the rebalance has nothing left to copy. These moves only change the order of the replicas. */
+  readonly reordering: readonly PlannedMove[] | undefined;
+  readonly resizedTopics: ReadonlySet<Uuid>;
+}
+
+const nothing: PeriodicDecision = { records: [] };
+/** A step of the planner takes time in proportion to the number of brokers. This many take about a millisecond. */
+const brokerVisitsAtOnce = 5000;
+
+export function runRound(context: DecisionContext, options: RoundOptions): Round {
+  return execute(context, options, plan(context, options, planInputOf(context, options)));
+}
+
+function* plan(
+  { image, settings, now }: DecisionContext,
+  { causes, progress, onReport }: RoundOptions,
+  inputSteps: ReturnType<typeof planInputOf>,
+): Stepped<Planned> {
+  const input = yield* inputSteps;
+  const result = yield* planMoves(input);
+  const inProgress = yield* filterEach(input.partitions, (partition) => partition.image.cause !== undefined);
+  const isPaused = settings.current['balancer.mode'] === 'paused';
+  progress.observe(isPaused ? [] : inProgress, now);
+  const facts = { image, now, throttle: balancerThrottle(image.balancer, settings.current) };
+  onReport(
+    yield* reportOf(inProgress, result, (partition, cause) =>
+      isPaused ? paused : progress.explain(partition, cause, facts),
+    ),
+  );
+  const copying = yield* filterEach(result.moves, changesBrokers);
+  const isRebalanced = causes.rebalance !== undefined && copying.length === 0 && inProgress.length === 0;
+  return {
+    starting: yield* withinWindows(copying, inProgress),
+    reordering: isRebalanced ? result.moves : undefined,
+    resizedTopics: yield* resizedTopicsOf(input.partitions),
+  };
+}
+
+function* execute(first: DecisionContext, options: RoundOptions, planning: Stepped<Planned>): Round {
+  const { causes, rebalanced } = options;
+  const { cluster, balancer } = first.image;
+  /** The partitions are checked one by one, when their move starts. */
+  const isOutdated = ({ image, settings }: DecisionContext): boolean =>
+    image.cluster !== cluster || image.balancer !== balancer || settings.current['balancer.mode'] === 'paused';
+
+  let step = planning.next();
+  for (let visits = 0; step.done !== true; visits += cluster.brokers.size) {
+    if (visits >= brokerVisitsAtOnce) {
+      visits = 0;
+      yield nothing;
+    }
+    step = planning.next();
+  }
+  const { starting, reordering, resizedTopics } = step.value;
+
+  let context = yield nothing;
+  const moves = reordering ?? starting;
+  for (let at = 0; at < moves.length && !isOutdated(context); at += changesPerBatch) {
+    const { records, started } = startMoves(context, moves.slice(at, at + changesPerBatch));
+    for (const { partition } of causes.rebalance === undefined ? [] : started.filter(changesBrokers))
+      rebalanced.add(partitionKey(partition.topicId, partition.partition));
+    context = yield { records, events: startEvents(started, causes) };
+  }
+  if (isOutdated(context)) return nothing;
+  if (starting.some(({ cause }) => cause === 'lost-broker')) return { records: planJoin(context, causes.lostBrokers) };
+  if (reordering === undefined) return { records: planFulfillment(context, { resizedTopics }) };
+
+  let mustElect = causes.rebalance === 'requested' || context.settings.current['auto.leader.rebalance.enable'];
+  while (mustElect) {
+    const { records, unfinished } = decideBalancePreferredLeaders(context);
+    context = yield { records };
+    mustElect = unfinished;
+  }
+  if (isOutdated(context)) return nothing;
+  const events: LogEvent[] = [{ event: 'balancer', message: 'the rebalance is complete' }];
+  return { records: planFulfillment(context, { resizedTopics, isRebalanced: true }), events };
+}
+
+function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly PartitionToPlan[]): Stepped<PlannedMove[]> {
+  const windows = new CopyWindows();
+  for (const { image, bytes } of inProgress) {
+    for (const id of without(image.addingReplicas, image.isr)) windows.add(must(causeOf(image)), id, bytes);
+    yield;
+  }
+  return yield* filterEach(moves, ({ cause, newReplicas, partition: { bytes } }) => {
+    const targets = [...newReplicas.keys()];
+    if (!targets.every((id) => windows.admits(cause, id, bytes))) return false;
+    for (const id of targets) windows.add(cause, id, bytes);
+    return true;
+  });
+}
+
+/** Returns the topics whose partitions all have their requested replication factor. */
+function* resizedTopicsOf(partitions: readonly PartitionToPlan[]): Stepped<ReadonlySet<Uuid>> {
+  const requested = new Set<Uuid>();
+  const unfinished = new Set<Uuid>();
+  for (const { topicId, replicationFactor, replicas, isReassigning } of partitions) {
+    if (replicationFactor !== undefined) requested.add(topicId);
+    if (replicationFactor !== replicas.length || isReassigning === true) unfinished.add(topicId);
+    yield;
+  }
+  return new Set([...requested].filter((topicId) => !unfinished.has(topicId)));
+}
+
+function startMoves(
+  context: DecisionContext,
+  moves: readonly PlannedMove[],
+): { readonly records: MetadataRecord[]; readonly started: PlannedMove[] } {
+  const records: MetadataRecord[] = [];
+  const started: PlannedMove[] = [];
+  for (const move of moves) {
+    const record = startMove(context, move);
+    if (record === undefined) continue;
+    records.push(record);
+    started.push(move);
+  }
+  return { records, started };
+}
+
+/** Each move also has its own `replicas-changed` event. */
+function startEvents(started: readonly PlannedMove[], { lostBrokers }: Causes): LogEvent[] {
+  return Array.from(
+    Map.groupBy(started, ({ cause }) => cause),
+    ([cause, moves]): LogEvent => {
+      const partitions = counted(moves.length, 'partition');
+      if (cause !== 'lost-broker')
+        return { event: 'balancer', message: `the balancer reassigns ${partitions} (${cause})` };
+      const message =
+        `broker ${lostBrokers.join()} has been offline for longer than replace.lost.replicas.after.ms; reassigning ` +
+        `${partitions} to other brokers`;
+      return { event: 'self-healing', message, nodeId: lostBrokers[0] };
+    },
+  );
+}
