@@ -1,5 +1,5 @@
 /** Starts and cancels the balancer's reassignments. */
-import { getOrCreate, must } from '@tidelog/base';
+import { getOrCreate, must, type Uuid } from '@tidelog/base';
 import {
   ReassignmentCause,
   type BalancerIntentions,
@@ -74,7 +74,11 @@ export function startMove(context: DecisionContext, move: PlannedMove): Partitio
   if (topic === undefined || partition?.partitionEpoch !== planned.partitionEpoch) return undefined;
   // A replica that an earlier move is removing already has a directory.
   const directories = new Map([...move.newReplicas].filter(([id]) => !partition.replicas.includes(id)));
-  if (directories.keys().some((id) => isBrokerCordoned(context.image, id))) return undefined;
+  for (const [brokerId, directoryId] of directories) {
+    // The plan's disk usage can be several heartbeats old.
+    const usage = latestUsage(context, { brokerId, directoryId, extraBytes: move.partition.bytes });
+    if (isBrokerCordoned(context.image, brokerId) || usage > diskLimits(context).admit) return undefined;
+  }
   const target = {
     ...reassignmentTarget(partition, move.replicas),
     directories,
@@ -143,17 +147,23 @@ function whyObsolete(
 }
 
 function whyFull(context: DecisionContext, partition: PartitionImage): string | undefined {
-  const { cancel } = diskLimits(context);
   for (const brokerId of without(partition.addingReplicas, partition.isr)) {
-    const directories = context.sessions.storage.logDirsOf(brokerId);
-    const assigned = partition.directories[partition.replicas.indexOf(brokerId)];
-    const known = directories.filter(({ directoryId }) => directoryId === assigned);
-    // A replica on a full disk has a reserved directory ID.
-    const candidates = known.length > 0 ? known : directories;
-    if (candidates.some(({ usedBytes, totalBytes }) => usedBytes / totalBytes >= cancel))
+    const directoryId = partition.directories[partition.replicas.indexOf(brokerId)];
+    if (latestUsage(context, { brokerId, directoryId, extraBytes: 0 }) >= diskLimits(context).cancel)
       return `the disk of broker ${brokerId} has reached balancer.max.disk.usage.percent`;
   }
   return undefined;
+}
+
+/** A replica on a full disk has a reserved directory ID, so the broker's fullest directory stands in for it. */
+function latestUsage(
+  { sessions }: DecisionContext,
+  { brokerId, directoryId, extraBytes }: { brokerId: number; directoryId: Uuid | undefined; extraBytes: number },
+): number {
+  const all = sessions.storage.logDirsOf(brokerId);
+  const known = all.filter((directory) => directory.directoryId === directoryId);
+  const candidates = known.length > 0 ? known : all;
+  return Math.max(0, ...candidates.map(({ usedBytes, totalBytes }) => (usedBytes + extraBytes) / totalBytes));
 }
 
 /** A cancellation drops the adding replicas, so the partition must not depend on them for its committed records. */

@@ -81,6 +81,14 @@ function* execute(first: DecisionContext, options: RoundOptions, planning: Stepp
   const { starting, reordering, resizedTopics } = step.value;
 
   let context = yield nothing;
+  // A broker that loses replicas must get its share again if it returns. The next round then starts the moves.
+  const replaced = starting.some(({ cause }) => cause === 'lost-broker') ? causes.lostBrokers : [];
+  const join = planJoin(
+    context,
+    replaced.filter((id) => cluster.broker(id) !== undefined),
+  );
+  if (join.length > 0 && !isOutdated(context)) return { records: join };
+
   const moves = reordering ?? starting;
   for (let at = 0; at < moves.length && !isOutdated(context); at += changesPerBatch) {
     const { records, started } = startMoves(context, moves.slice(at, at + changesPerBatch));
@@ -89,7 +97,6 @@ function* execute(first: DecisionContext, options: RoundOptions, planning: Stepp
     context = yield { records, events: startEvents(started, causes) };
   }
   if (isOutdated(context)) return nothing;
-  if (starting.some(({ cause }) => cause === 'lost-broker')) return { records: planJoin(context, causes.lostBrokers) };
   if (reordering === undefined) return { records: planFulfillment(context, { resizedTopics }) };
 
   let mustElect = causes.rebalance === 'requested' || context.settings.current['auto.leader.rebalance.enable'];

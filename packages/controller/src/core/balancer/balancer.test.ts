@@ -1,0 +1,529 @@
+import { must, SeededRandom } from '@tidelog/base';
+import { ConfigResourceType } from '@tidelog/config';
+import type { TestSettings } from '@tidelog/config/testing';
+import { noIntentions, ReassignmentCause } from '@tidelog/metadata';
+import { ErrorCode } from '@tidelog/protocol';
+import { describe, expect, test } from 'vitest';
+import { BalancerHarness, volume } from '../../testing/balancer-harness.ts';
+import { decideAlterPartitionReassignments } from '../decisions/alter-partition-reassignments.ts';
+import { decideUnregisterBroker } from '../decisions/unregister-broker.ts';
+import { minInSyncReplicas } from '../topic-settings.ts';
+
+const mebibyte = 2 ** 20;
+const lostAfterSeconds = 200;
+const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
+const equalSizes = (count: number, bytes = mebibyte): number[] => range(count).map(() => bytes);
+const rackOf = (id: number): string => `rack ${id % 3}`;
+const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
+
+/** Starts the brokers 1 to `brokers`, with a topic of 12 partitions. */
+function cluster(brokers: number, { racks = false, ...settings }: TestSettings & { racks?: boolean } = {}) {
+  const harness = new BalancerHarness({ 'replace.lost.replicas.after.ms': lostAfterSeconds * 1000, ...settings });
+  for (let id = 1; id <= brokers; id++) harness.start(id, { rack: racks ? rackOf(id) : null });
+  harness.addTopic('t', equalSizes(12), { replicationFactor: Math.min(3, brokers) });
+  return harness;
+}
+
+function reassign(harness: BalancerHarness, name: string, partitionIndex: number, replicas: number[] | null): void {
+  const topics = [{ name, partitions: [{ partitionIndex, replicas }] }];
+  const request = { timeoutMs: 1, allowReplicationFactorChange: true, topics };
+  harness.decide((context) => decideAlterPartitionReassignments(context, request));
+}
+
+function setCordon(harness: BalancerHarness, brokerId: number, value: string | null): void {
+  const resource = { resourceType: ConfigResourceType.BROKER, resourceName: String(brokerId) };
+  harness.apply([{ type: 'config', ...resource, name: 'cordoned.log.dirs', value }]);
+}
+
+/** Runs until moves are in progress, and keeps them from completing. */
+function startSlowly(harness: BalancerHarness): void {
+  harness.bytesPerSecond = 0;
+  harness.runUntil(() => harness.moving.length > 0);
+}
+
+describe('nothing moves', () => {
+  /** Broker 4 has no replicas, so any rebalance would move some. */
+  function unevenCluster(settings: TestSettings = {}): BalancerHarness {
+    const harness = new BalancerHarness({ 'replace.lost.replicas.after.ms': lostAfterSeconds * 1000, ...settings });
+    for (const id of [1, 2, 3, 4]) harness.start(id);
+    setCordon(harness, 4, '*');
+    harness.addTopic('t', equalSizes(12));
+    setCordon(harness, 4, null);
+    return harness;
+  }
+
+  test('in an idle cluster, whose brokers do not even send their log sizes', () => {
+    const harness = unevenCluster();
+    harness.run(300);
+    expect([harness.copies, harness.sizeReports, harness.events.length]).toEqual([0, 0, 0]);
+  });
+
+  test('in a rolling restart, even of a broker without replicas', () => {
+    const harness = unevenCluster();
+    for (const id of [1, 2, 3, 4]) {
+      harness.kill(id);
+      harness.run(50);
+      harness.start(id);
+      harness.run(5);
+    }
+    harness.settle();
+    expect([harness.copies, harness.events.length]).toEqual([0, 0]);
+  });
+
+  test('for a cordon', () => {
+    const harness = unevenCluster();
+    setCordon(harness, 1, '*');
+    harness.settle();
+    expect(harness.copies).toBe(0);
+  });
+
+  test('while a zone is down or returns gradually', () => {
+    const harness = cluster(9, { racks: true });
+    harness.kill(3, 6, 9);
+    harness.run(2 * lostAfterSeconds);
+    expect(harness.balancer.report.waits).toMatchObject([
+      { command: 'tidelog brokers drain 3 6 9', needsOperator: true },
+    ]);
+    for (const id of [3, 6, 9]) {
+      harness.run(lostAfterSeconds - 10);
+      harness.start(id);
+    }
+    harness.settle();
+    expect(harness.copies).toBe(0);
+  });
+
+  test('if all brokers share one full disk', () => {
+    const harness = new BalancerHarness();
+    const laptop = volume('laptop', 1000 * mebibyte, 930 * mebibyte);
+    for (const id of [1, 2, 3]) harness.start(id, { volumes: [laptop] });
+    harness.addTopic('t', equalSizes(6), { replicationFactor: 1 });
+    harness.settle();
+    expect([harness.copies, harness.sizeReports, harness.waits.length]).toEqual([0, 0, 0]);
+  });
+
+  test('without a request, if balancer.mode is requested', () => {
+    const harness = cluster(4, { 'balancer.mode': 'requested' });
+    harness.start(5);
+    harness.kill(1);
+    harness.run(2 * lostAfterSeconds);
+    expect(harness.copies).toBe(0);
+    expect(harness.balancer.report.waits).toMatchObject([{ command: 'tidelog brokers drain 1' }]);
+    harness.request({ drainBrokers: [1] });
+    harness.settle();
+    expect(harness.replicasOn(1)).toBe(0);
+  });
+
+  test('if balancer.mode is paused', () => {
+    const harness = cluster(4, { 'balancer.mode': 'paused' });
+    harness.request({ drainBrokers: [1], rebalance: true });
+    harness.settle();
+    expect(harness.copies).toBe(0);
+    expect(harness.waits).toEqual(['drain: paused', 'rebalance: paused']);
+  });
+});
+
+describe('a joining broker', () => {
+  test('gets its share after a minute, with the fewest copies', () => {
+    const harness = cluster(3, { racks: true });
+    harness.addTopic('u', equalSizes(9));
+    for (let id = 4; id <= 9; id++) harness.start(id, { rack: rackOf(id) });
+    harness.run(55);
+    expect(harness.waits).toEqual(['rebalance: settling']);
+    expect(harness.copies).toBe(0);
+    harness.settle();
+    const ids = range(9).map((at) => at + 1);
+    expect(ids.map((id) => harness.replicasOn(id))).toEqual(ids.map(() => 7));
+    expect(spreadOf(ids.map((id) => harness.state.index.leaderships(id)))).toBe(1);
+    expect(harness.copies).toBe(42);
+    expect(harness.state.image.balancer).toEqual(noIntentions);
+  });
+
+  test('does not change manual assignments, but a requested rebalance does', () => {
+    const harness = new BalancerHarness();
+    for (const id of [1, 2]) harness.start(id);
+    harness.addTopic('created', equalSizes(3), { assignments: [[1], [1], [1]] });
+    harness.addTopic('reassigned', equalSizes(3), { replicationFactor: 1 });
+    for (const partition of range(3)) reassign(harness, 'reassigned', partition, [2]);
+    harness.start(3);
+    harness.settle();
+    expect(harness.replicasOn(3)).toBe(0);
+    harness.request({ rebalance: true });
+    harness.settle();
+    expect([1, 2, 3].map((id) => harness.replicasOn(id))).toEqual([2, 2, 2]);
+  });
+
+  test('waits while another broker is offline', () => {
+    const harness = cluster(3);
+    harness.kill(1);
+    harness.start(4);
+    harness.run(100);
+    expect(harness.waits).toContain('rebalance: broker-unavailable');
+    expect(harness.copies).toBe(0);
+  });
+
+  test('that is lost during its copies does not leave them in progress', () => {
+    const harness = cluster(3);
+    harness.start(4);
+    startSlowly(harness);
+    harness.kill(4);
+    harness.run(lostAfterSeconds + 20);
+    expect([harness.moving.length, harness.replicasOn(4)]).toEqual([0, 0]);
+  });
+
+  test('new racks spread every partition over them', () => {
+    const harness = cluster(6);
+    for (let id = 1; id <= 6; id++) {
+      harness.kill(id);
+      harness.start(id, { rack: `rack ${Math.ceil(id / 2)}` });
+      harness.run(5);
+    }
+    const rackCounts = () => harness.assignment.map((ids) => new Set(ids.map((id) => Math.ceil(id / 2))).size);
+    expect(rackCounts()).toContain(2);
+    harness.settle();
+    expect(new Set(rackCounts())).toEqual(new Set([3]));
+  });
+
+  test('a rebalance ends although the sizes keep changing', () => {
+    const harness = cluster(3);
+    const random = new SeededRandom(1);
+    for (const id of [4, 5, 6]) harness.start(id);
+    harness.runUntil(() => {
+      harness.setSizes(
+        't',
+        range(12).map(() => 2 ** (20 + random.below(12))),
+      );
+      return harness.state.image.balancer.joiningBrokers.length === 0;
+    });
+    expect(harness.copies).toBeLessThanOrEqual(36);
+  });
+});
+
+describe('a drain', () => {
+  test('cordons the broker, moves manual assignments too, and survives a failover', () => {
+    const harness = cluster(4);
+    harness.addTopic('manual', equalSizes(300), { assignments: range(300).map(() => [4, 1, 2]) });
+    harness.request({ drainBrokers: [4], throttle: 1000 });
+    startSlowly(harness);
+    expect(harness.moving.length).toBeLessThan(300);
+    harness.failOver();
+    harness.bytesPerSecond = Infinity;
+    harness.settle();
+    expect(harness.replicasOn(4)).toBe(0);
+    expect(harness.partition('manual')).toMatchObject({ replicas: [3, 1, 2], leader: 3, isManual: true });
+    expect(harness.balancer.describe(harness.context)).toMatchObject({ drainedBrokers: [4], drainingBrokers: [] });
+    expect(harness.state.image.balancer).toEqual(noIntentions);
+  });
+
+  test('ends, and cancels its moves, when the cordon is removed', () => {
+    const harness = cluster(4);
+    const before = harness.assignment.map((replicas) => replicas.toSorted());
+    harness.request({ drainBrokers: [4] });
+    startSlowly(harness);
+    setCordon(harness, 4, null);
+    harness.run(1);
+    expect(harness.assignment.map((replicas) => replicas.toSorted())).toEqual(before);
+  });
+
+  test('redirects a reassignment to the drained broker', () => {
+    const harness = cluster(5);
+    harness.addTopic('u', [mebibyte], { assignments: [[1]] });
+    harness.bytesPerSecond = 0;
+    reassign(harness, 'u', 0, [5]);
+    harness.kill(5);
+    harness.request({ drainBrokers: [5] });
+    harness.run(10);
+    expect(harness.partition('u').replicas).not.toContain(5);
+  });
+
+  test('works for a broker that is already unregistered', () => {
+    const harness = cluster(4);
+    harness.kill(4);
+    harness.decide((context) => decideUnregisterBroker(context, { brokerId: 4 }));
+    expect(harness.request({ drainBrokers: [4] })).toBe(ErrorCode.NONE);
+    harness.run(10);
+    expect(harness.replicasOn(4)).toBe(0);
+    expect(harness.request({ drainBrokers: [4] })).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED);
+  });
+
+  test('waits for the other broker of its rack, and reduces the racks only if there is none', () => {
+    const harness = cluster(6, { racks: true });
+    harness.kill(6);
+    harness.request({ drainBrokers: [3] });
+    harness.run(20);
+    expect([harness.copies, ...harness.waits]).toEqual([0, 'drain: broker-unavailable']);
+    harness.request({ drainBrokers: [6] });
+    harness.run(20);
+    expect([harness.replicasOn(3), harness.replicasOn(6)]).toEqual([0, 0]);
+  });
+
+  test('has a dry run that stores nothing', () => {
+    const harness = cluster(4);
+    const held = harness.replicasOn(4);
+    const { totals, brokers } = harness.dryRun({ drainBrokers: [4] });
+    expect(totals).toEqual([
+      { cause: 'drain', partitions: held, inProgress: 0, newReplicas: held, bytes: held * mebibyte },
+    ]);
+    expect(brokers.map(({ after }) => after.replicas)).toEqual([12, 12, 12, 0]);
+    expect(harness.dryRun({ drainBrokers: [3, 4] }).waits).toMatchObject([{ obstacle: 'too-few-brokers' }]);
+    expect(harness.state.image.balancer).toEqual(noIntentions);
+  });
+
+  test('cancelAll cancels the moves at once, and makes no partition manual', () => {
+    const harness = cluster(4);
+    harness.request({ drainBrokers: [4] });
+    startSlowly(harness);
+    harness.request({ cancelAll: true });
+    expect(harness.partitions.filter(({ isManual, addingReplicas }) => isManual ?? addingReplicas.length > 0)).toEqual(
+      [],
+    );
+    expect(harness.state.image.balancer).toEqual({ ...noIntentions, cancellations: 1 });
+  });
+
+  test('says so if its copies do not catch up', () => {
+    const harness = cluster(4);
+    harness.request({ drainBrokers: [4] });
+    harness.bytesPerSecond = 1000;
+    harness.run(100);
+    expect(harness.waits).toEqual([]);
+    harness.bytesPerSecond = 0;
+    harness.run(80);
+    expect(new Set(harness.waits)).toEqual(new Set(['drain: stalled']));
+  });
+});
+
+describe('a lost broker', () => {
+  test('is replaced after the delay, and gets its share again when it returns', () => {
+    const harness = cluster(4);
+    harness.kill(4);
+    harness.run(lostAfterSeconds - 5);
+    expect([harness.copies, ...harness.waits]).toEqual([0, 'lost-broker: settling']);
+    harness.settle();
+    expect([harness.replicasOn(4), ...harness.waits]).toEqual([0]);
+    harness.start(4);
+    harness.settle();
+    expect(harness.replicasOn(4)).toBe(9);
+  });
+
+  test.each([
+    ['its disk', {}],
+    ['an empty disk', { volumes: [volume('new disk')] }],
+  ])('that returns with %s cancels the replacements, also after a failover', (_, disk) => {
+    const harness = cluster(4);
+    const before = harness.assignment;
+    harness.kill(4);
+    startSlowly(harness);
+    harness.failOver();
+    harness.start(4, disk);
+    harness.run(1);
+    expect(harness.moving).toEqual([]);
+    harness.bytesPerSecond = Infinity;
+    harness.settle();
+    expect(harness.partitions.map(({ isr }) => isr.toSorted())).toEqual(before.map((replicas) => replicas.toSorted()));
+  });
+
+  test('keeps a partition that has no leader, even if unclean elections are enabled', () => {
+    const harness = cluster(4);
+    harness.addTopic('sole', [mebibyte], { assignments: [[4]], configs: { 'unclean.leader.election.enable': 'true' } });
+    harness.kill(4);
+    harness.run(lostAfterSeconds + 20);
+    expect(harness.partition('sole')).toMatchObject({ replicas: [4], leader: -1 });
+    expect(harness.balancer.report.waits).toMatchObject([{ obstacle: 'no-leader', partitions: [{ topic: 'sole' }] }]);
+  });
+
+  test('is not replaced in another rack', () => {
+    const harness = cluster(4, { racks: true });
+    harness.kill(3);
+    harness.run(lostAfterSeconds + 20);
+    expect([harness.copies, ...harness.waits]).toEqual([0, 'lost-broker: racks']);
+  });
+
+  test('is replaced although a drained broker is stopped too', () => {
+    const harness = cluster(5);
+    harness.request({ drainBrokers: [5] });
+    harness.settle();
+    harness.kill(4, 5);
+    harness.run(lostAfterSeconds + 20);
+    expect(harness.replicasOn(4)).toBe(0);
+  });
+
+  test('a replacement that holds committed records is not canceled', () => {
+    const harness = cluster(4);
+    harness.addTopic('u', [mebibyte], { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
+    const { id: topicId } = must(harness.state.image.topics.get('u'));
+    const move = { replicas: [1, 3, 4, 2], addingReplicas: [3, 4], removingReplicas: [2], isr: [1, 3] };
+    harness.apply([
+      { type: 'partitionChange', topicId, partitionId: 0, ...move, cause: ReassignmentCause.LOST_BROKER },
+    ]);
+    harness.apply(harness.balancer.decide(harness.context).records);
+    expect(harness.partition('u')).toMatchObject(move);
+  });
+});
+
+describe('disk space', () => {
+  const diskBytes = 100 * mebibyte;
+
+  /** Each broker has one disk. Broker 1 has `count` partitions with one replica. */
+  function withDisks(foreignPercents: readonly number[], count: number) {
+    const harness = new BalancerHarness();
+    const disks = foreignPercents.map((percent, at) => volume(`disk ${at + 1}`, diskBytes, percent * mebibyte));
+    for (const [at, disk] of disks.entries()) harness.start(at + 1, { volumes: [disk] });
+    for (let id = 2; id <= disks.length; id++) setCordon(harness, id, '*');
+    harness.addTopic('t', equalSizes(count), { replicationFactor: 1 });
+    for (let id = 2; id <= disks.length; id++) setCordon(harness, id, null);
+    const percents = () => disks.map((disk) => Math.round(100 * harness.usageOf(disk)));
+    return { harness, disks, percents };
+  }
+
+  test.each([
+    [85, [85, 0]],
+    [86, [80, 6]],
+  ])('a disk at %i percent ends at %j, although deleted logs remain for a while', (count, expected) => {
+    const { harness, percents } = withDisks([0, 0], count);
+    harness.settle();
+    expect(percents()).toEqual(expected);
+  });
+
+  test('a filling disk fills another one only to 80 percent, and reports the rest', () => {
+    const { harness, percents } = withDisks([0, 78], 90);
+    harness.settle();
+    expect(percents()).toEqual([88, 80]);
+    expect(harness.waits).toEqual(['disk-usage: disk-space']);
+  });
+
+  test('a drain stays below 90 percent, and continues when space is freed', () => {
+    const { harness, disks, percents } = withDisks([0, 70], 30);
+    harness.request({ drainBrokers: [1] });
+    harness.settle();
+    expect(percents()).toEqual([11, 89]);
+    expect(harness.waits).toContain('drain: disk-space');
+    must(disks[1]).foreignBytes = 0;
+    harness.settle();
+    expect(percents()).toEqual([0, 30]);
+  });
+
+  test('a move is canceled when other writes fill its disk to 90 percent', () => {
+    const { harness, disks } = withDisks([0, 0], 5);
+    harness.request({ drainBrokers: [1] });
+    startSlowly(harness);
+    must(disks[1]).foreignBytes = 90 * mebibyte;
+    harness.settle();
+    expect(harness.replicasOn(2)).toBe(0);
+    expect(harness.events.filter(({ message }) => message.includes('canceled 5 moves'))).toHaveLength(1);
+  });
+
+  test('each log directory has its own limit', () => {
+    const { harness } = withDisks([0], 30);
+    const disks = [volume('full', diskBytes, 88 * mebibyte), volume('empty', diskBytes)];
+    harness.start(2, { volumes: disks });
+    harness.request({ drainBrokers: [1] });
+    harness.settle();
+    expect(disks.map((disk) => harness.usageOf(disk))).toEqual([0.88, 0.3]);
+  });
+
+  test('brokers on one file system share its space', () => {
+    const { harness } = withDisks([0], 30);
+    const shared = volume('shared', diskBytes, 70 * mebibyte);
+    for (const id of [2, 3]) harness.start(id, { volumes: [shared] });
+    harness.request({ drainBrokers: [1] });
+    harness.settle();
+    expect(harness.usageOf(shared)).toBe(0.89);
+  });
+});
+
+describe('the replication factor', () => {
+  test('does not change when brokers join', () => {
+    const harness = cluster(1);
+    for (const id of [2, 3]) harness.start(id);
+    harness.settle();
+    expect(new Set(harness.assignment.map(({ length }) => length))).toEqual(new Set([1]));
+  });
+
+  test('grows for all topics, and min.insync.replicas follows after the copying', () => {
+    const harness = cluster(1, { 'min.insync.replicas': 1 });
+    const ownMinimum = { replicationFactor: 1, configs: { 'min.insync.replicas': '1' } };
+    for (const name of ['__transaction_state', 'own']) harness.addTopic(name, equalSizes(3), ownMinimum);
+    const minimums = () => ['t', '__transaction_state', 'own'].map((name) => minInSyncReplicas(harness.context, name));
+    expect(harness.request({ growTo: 3 })).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
+    for (const id of [2, 3]) harness.start(id);
+    harness.request({ growTo: 3 });
+    startSlowly(harness);
+    harness.run(20);
+    expect(minimums()).toEqual([1, 1, 1]);
+    harness.bytesPerSecond = Infinity;
+    harness.run(10);
+    expect(minimums()).toEqual([2, 2, 1]);
+    expect([1, 2, 3].map((id) => [harness.replicasOn(id), harness.state.index.leaderships(id)])).toEqual(
+      range(3).map(() => [18, 6]),
+    );
+    expect(harness.state.image.balancer).toEqual(noIntentions);
+  });
+
+  test('is lowered by dropping replicas that are out of sync, and copies nothing', () => {
+    const harness = cluster(3);
+    harness.kill(3);
+    harness.request({ replicationFactors: [{ topic: 't', replicationFactor: 2 }] });
+    harness.run(10);
+    expect([harness.replicasOn(3), harness.copies, harness.moving.length]).toEqual([0, 0, 0]);
+    expect(harness.state.image.balancer).toEqual(noIntentions);
+  });
+
+  test.each([
+    ['t', 0, ErrorCode.INVALID_REPLICATION_FACTOR],
+    ['t', 4, ErrorCode.INVALID_REPLICATION_FACTOR],
+    ['t', 1, ErrorCode.POLICY_VIOLATION],
+    ['unknown', 2, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  ])('of %s cannot become %i', (topic, replicationFactor, errorCode) => {
+    const harness = cluster(3, { 'topic.policy.min.replication.factor': 2 });
+    expect(harness.request({ replicationFactors: [{ topic, replicationFactor }] })).toBe(errorCode);
+  });
+});
+
+describe('in a random cluster with tight disks', () => {
+  const seeds = range(Number(process.env['BALANCER_SEEDS'] ?? 40));
+
+  test.each(seeds)('planning ends within the limits, and each remaining cause is reported (seed %i)', (seed) => {
+    const harness = new BalancerHarness({ 'replace.lost.replicas.after.ms': 70_000 }, seed);
+    const { random } = harness;
+    const rackCount = random.below(5);
+    const rackOfBroker = (id: number): string | null => (rackCount < 2 ? null : `rack ${id % rackCount}`);
+    const volumes = range(12).map((at) => volume(`disk ${at}`));
+    const startBroker = (id: number): void => {
+      const disks = range(1 + random.below(2)).map(() => must(volumes[random.below(volumes.length)]));
+      harness.start(id, { rack: rackOfBroker(id), volumes: disks });
+    };
+    const brokers = 3 + random.below(4);
+    for (let id = 1; id <= brokers; id++) startBroker(id);
+    for (const at of range(1 + random.below(5))) {
+      const sizes = range(1 + random.below(8)).map(() => mebibyte * random.below(2 ** random.below(11)));
+      harness.addTopic(`t${at}`, sizes, { replicationFactor: 1 + random.below(3) });
+    }
+    for (const disk of volumes) {
+      const usedBytes = harness.usageOf(disk) * disk.totalBytes;
+      disk.totalBytes =
+        usedBytes === 0 ? mebibyte * (1 + random.below(2000)) : usedBytes / (0.6 + 0.35 * random.next());
+    }
+    const racksOf = (replicas: readonly number[]): number => new Set(replicas.map((id) => rackOfBroker(id) ?? id)).size;
+    const racksBefore = harness.assignment.map(racksOf);
+    for (const at of range(random.below(4))) startBroker(brokers + 1 + at);
+    const drained = random.below(3) === 0 ? [1] : [];
+    const isLost = random.below(3) === 0;
+    const replicationFactors = random.below(3) === 0 ? [{ topic: 't0', replicationFactor: 3 }] : [];
+    harness.request({ drainBrokers: drained, rebalance: random.below(2) === 0, replicationFactors });
+    if (isLost) harness.kill(2);
+    harness.bytesPerSecond = 100 * mebibyte;
+    harness.run(random.below(100));
+    harness.failOver();
+    harness.settle();
+
+    const hasWait = (cause: string): boolean => harness.waits.some((wait) => wait.startsWith(cause));
+    const { balancer: intentions } = harness.state.image;
+    expect(harness.highestUsage).toBeLessThan(0.9);
+    expect(harness.balancer.report.totals.filter(({ cause }) => !hasWait(cause))).toEqual([]);
+    if (drained.length > 0) expect(harness.replicasOn(1) > 0).toBe(hasWait('drain'));
+    if (isLost) expect(harness.replicasOn(2) > 0).toBe(hasWait('lost-broker'));
+    expect(intentions.replicationFactors.length > 0).toBe(hasWait('replication-factor'));
+    if (intentions.isRebalanceRequested) expect(hasWait('rebalance')).toBe(true);
+    if (drained.length === 0)
+      expect(harness.assignment.filter((ids, at) => racksOf(ids) < must(racksBefore[at]))).toEqual([]);
+  });
+});
