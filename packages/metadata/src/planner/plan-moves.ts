@@ -66,7 +66,7 @@ class Planner<P extends PlanPartition> {
       partition.cause = cause;
     }
     while (replicas.length < replicationFactor) {
-      const added = this.#require(partition, cause, this.#fewestRackMates(partition));
+      const added = this.#require(partition, { cause }, this.#fewestRackMates(partition));
       if (added === undefined) return;
       this.#draft.insert(partition, replicas.length, added);
     }
@@ -82,7 +82,8 @@ class Planner<P extends PlanPartition> {
       const leaving = this.#draft.remove(partition, position);
       const rackMates = rackMatesOf(partition, broker);
       const maxRackMates = cause === 'drain' ? Math.max(rackMates, this.#fewestRackMates(partition)) : rackMates;
-      this.#draft.insert(partition, position, this.#require(partition, cause, maxRackMates) ?? leaving);
+      const replacement = this.#require(partition, { cause, brokerId: broker.id }, maxRackMates);
+      this.#draft.insert(partition, position, replacement ?? leaving);
     }
   }
 
@@ -210,11 +211,15 @@ class Planner<P extends PlanPartition> {
   }
 
   /** Returns a replica that the partition must get, or records why it has to wait. */
-  #require(partition: DraftPartition<P>, cause: MoveCause, maxRackMates: number): DraftReplica | undefined {
+  #require(
+    partition: DraftPartition<P>,
+    purpose: Pick<Wait<P>, 'cause' | 'brokerId'>,
+    maxRackMates: number,
+  ): DraftReplica | undefined {
     const demand: Demand = { maxRackMates, isOptional: false };
     const replica = this.#draft.cheapestReplica(partition, demand);
-    if (replica !== undefined) partition.cause ??= cause;
-    else this.#waits.push({ cause, partition: partition.input, ...this.#draft.obstacleOf(partition, demand) });
+    if (replica !== undefined) partition.cause ??= purpose.cause;
+    else this.#waits.push({ ...purpose, partition: partition.input, ...this.#draft.obstacleOf(partition, demand) });
     return replica;
   }
 

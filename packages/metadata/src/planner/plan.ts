@@ -97,7 +97,7 @@ export interface Move<P> {
 
 export interface Blocked {
   readonly obstacle: Obstacle;
-  /** The broker that is unavailable, or lacks capacity. */
+  /** The broker that is unavailable or lacks capacity, or else the one that the replica must leave. */
   readonly brokerId?: number;
 }
 

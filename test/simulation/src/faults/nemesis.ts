@@ -8,6 +8,7 @@ import type { ClusterSettings } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { bucketFaults } from '../tiering/bucket-faults.ts';
 import type { Admin } from '../workload/admin.ts';
+import { balancerFaults } from './balancer-faults.ts';
 import { clusterFaults } from './cluster-faults.ts';
 import { connectionFaults } from './connection-faults.ts';
 import { dedicatedControllerFaults, emptyVoterFaults } from './controller-faults.ts';
@@ -54,6 +55,7 @@ export const allFaults: readonly Fault[] = [
   ...logDirMoveFaults,
   ...bucketFaults,
   ...hostFaults,
+  ...balancerFaults,
 ];
 
 export interface NemesisOptions {

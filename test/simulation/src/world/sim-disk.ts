@@ -74,6 +74,8 @@ export class Volume {
   readonly #unsynced = new Map<string, Buffer | undefined>();
   /** True while an asynchronous operation takes effect. */
   #isCompleting = false;
+  /** The size of a filled disk, and the bytes that other programs use on it. */
+  #filled: { readonly totalBytes: number; readonly foreignBytes: number } | undefined;
   disk: MemoryDisk;
 
   constructor(mountPoint: string, random: Random, host: VolumeHost) {
@@ -89,6 +91,27 @@ export class Volume {
 
   set isFull(full: boolean) {
     this.disk.capacityBytes = full ? this.disk.usedBytes() : Infinity;
+  }
+
+  /** The usage that the broker sees after `fillTo`. It stays below the level at which brokers reject writes. */
+  get reportedUsage(): number | undefined {
+    if (this.#filled === undefined) return undefined;
+    const { totalBytes, foreignBytes } = this.#filled;
+    return Math.min(0.92, (foreignBytes + this.disk.usedBytes()) / totalBytes);
+  }
+
+  /** Makes the disk report this usage, which then follows its files. Writes still succeed. Undefined frees it. */
+  fillTo(usage: number | undefined): void {
+    const usedBytes = this.disk.usedBytes();
+    const totalBytes = 5 * usedBytes + 4_000_000;
+    this.#filled = usage === undefined ? undefined : { totalBytes, foreignBytes: usage * totalBytes - usedBytes };
+  }
+
+  async space(): Promise<VolumeSpace> {
+    const space = await this.disk.freeBytesAsync();
+    if (this.#filled === undefined || this.isFull) return space;
+    const total = this.#filled.totalBytes;
+    return { total, usable: Math.round(total * (1 - (this.reportedUsage ?? 0))) };
   }
 
   heal(): void {
@@ -313,7 +336,7 @@ export class MountedDisk implements Disk {
   }
 
   async freeBytesAsync(path: string): Promise<VolumeSpace> {
-    return this.#volumeOf(path).disk.freeBytesAsync();
+    return this.#volumeOf(path).space();
   }
 
   lock(path: string): boolean {

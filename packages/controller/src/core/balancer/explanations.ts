@@ -37,7 +37,7 @@ export function replacementDisabled(offline: readonly number[]): Explanation {
   const message =
     `${subject(offline)} offline, and balancer.mode or replace.lost.replicas.after.ms disables the replacement of ` +
     'lost replicas. Drain a broker that will not return.';
-  return { obstacle: 'paused', message, command: drain(offline), needsOperator: true };
+  return { obstacle: 'broker-unavailable', message, command: drain(offline), needsOperator: true };
 }
 
 export function severalOffline(offline: readonly number[]): Explanation {
@@ -64,22 +64,27 @@ export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
 
 /** Explains an obstacle of single partitions, or of a volume that cannot shed replicas. */
 export function blocked(cause: MoveCause, { obstacle, brokerId = -1 }: Blocked): Explanation {
-  return { obstacle, needsOperator: true, command: '', message: messageOf(cause, obstacle, brokerId) };
+  // A new broker restarts the delay for a lost broker, but a drain does not wait.
+  const isIrreplaceable = cause === 'lost-broker' && (obstacle === 'too-few-brokers' || obstacle === 'racks');
+  const command = isIrreplaceable || obstacle === 'broker-unavailable' ? drain([brokerId]) : '';
+  return { obstacle, needsOperator: true, command, message: messageOf(cause, obstacle, brokerId) };
 }
 
 function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): string {
-  // A new broker restarts the delay of a lost broker, but a drain has none.
-  const addBroker =
-    cause === 'lost-broker' ? 'If the lost broker will not return, drain it and add a broker' : 'Add a broker';
   switch (obstacle) {
     case 'too-few-brokers':
-      return `Every broker that accepts replicas already has one of these partitions. ${addBroker}.`;
+      return cause === 'lost-broker'
+        ? `No other broker can take the replicas of broker ${brokerId}. Start it, or add a broker and then drain it.`
+        : 'Every broker that accepts replicas already has these partitions. Add a broker, or lower the replication factor.';
     case 'racks':
-      return `Every other broker would reduce the racks of these partitions. ${addBroker} in the same rack.`;
+      return (
+        `Moving the replicas of broker ${brokerId} would reduce their racks. Start it, or add a broker to its rack. ` +
+        'A drain accepts fewer racks.'
+      );
     case 'broker-unavailable':
       return (
-        `These partitions need broker ${brokerId}, which is offline or demoted. Repair it. If it will not return, ` +
-        'drain and unregister it.'
+        `These partitions need broker ${brokerId}, which is offline or demoted. Repair it, or drain it if it will not ` +
+        'return.'
       );
     case 'replica-limit':
       return `Broker ${brokerId} has the maximum number of replicas. Raise its memory or add a broker.`;

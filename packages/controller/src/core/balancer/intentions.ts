@@ -36,7 +36,13 @@ export function* withRequest(
   const { drainBrokers, growTo, throttle } = request;
   if (throttle < 0 || growTo < 0) return rejection(ErrorCode.INVALID_REQUEST, 'throttle and growTo must be positive.');
   const unknown = drainBrokers.find((id) => image.cluster.broker(id) === undefined && index.replicasOn(id) === 0);
-  if (unknown !== undefined) return rejection(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ${unknown} is unknown.`);
+  if (unknown !== undefined) {
+    const registered = [...image.cluster.brokers.keys()].sort((a, b) => a - b).join(', ');
+    return rejection(
+      ErrorCode.BROKER_ID_NOT_REGISTERED,
+      `Broker ${unknown} is unknown. Registered brokers: ${registered}.`,
+    );
+  }
   const before = request.cancelAll ? canceled(context) : image.balancer;
   const factors = new Map(before.replicationFactors.map(({ topicId, replicas }) => [topicId, replicas]));
   const failure = growTo > 0 ? checkBrokerCount(context, growTo) : undefined;

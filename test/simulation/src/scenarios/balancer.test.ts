@@ -1,0 +1,113 @@
+/** The balancer with real brokers: its faults in a full run, the throttle and a filling disk. */
+import { must } from '@tidelog/base';
+import type { Replicas } from '@tidelog/broker';
+import { routeTo, type Kafka } from '@tidelog/client';
+import { AlterBalancer } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { withoutOptionalFeatures } from '../cluster/settings.ts';
+import { LinkedCluster } from '../efficiency/linked-cluster.ts';
+import { balancerFaults } from '../faults/balancer-faults.ts';
+import { faultsNamed } from '../mutations/mutating.ts';
+import { runSeed } from '../run-seed.ts';
+
+const mebibyte = 2 ** 20;
+
+test('moves of tiered topics and queues between brokers with two disks violate no invariant', async () => {
+  const features = { brokers: 4, dataVolumes: 2, tiering: true, shareGroups: true, replacesLost: true } as const;
+  const messages: string[] = [];
+  const { violation, state } = await runSeed({
+    seed: 1,
+    faultMs: 20_000,
+    faults: [...balancerFaults, ...faultsNamed('drain', 'kill')],
+    settings: { ...withoutOptionalFeatures, ...features },
+    onLine: ({ message }) => void messages.push(message),
+  });
+  expect(violation, state).toBeUndefined();
+  expect(messages).toContainEqual(expect.stringMatching(/^the balancer reassigns .* \(drain\)/));
+});
+
+/** Returns a cluster whose topic `t` has one partition of 8 MiB on these brokers. */
+async function clusterWithData(replicas: number[]) {
+  const cluster = new LinkedCluster(3, { 'balancer.throttled.rate': String(mebibyte / 2) });
+  const kafka = cluster.client('client');
+  const write = async (): Promise<void> => {
+    const producer = kafka.producer({ compression: 'none' });
+    for (let count = 0; count < 64; count++) await producer.send('t', { value: Buffer.alloc(mebibyte / 8) });
+  };
+  await cluster.run(() =>
+    kafka.admin.createTopics({ t: { assignment: [replicas], config: { 'min.insync.replicas': '1' } } }),
+  );
+  await cluster.run(write);
+  const replicasOf = (id: number): Replicas | undefined => cluster.sim.nodes[id - 1]?.node?.broker?.broker.replicas;
+  const bytesOn = (id: number): number => replicasOf(id)?.get('t', 0)?.log?.sizeInBytes ?? 0;
+  /** Returns the virtual seconds until the broker has this many bytes. */
+  const secondsUntil = async (id: number, bytes: number): Promise<number> => {
+    const startedAt = cluster.now;
+    expect(await cluster.sim.runUntil(() => bytesOn(id) >= bytes, 60_000)).toBe(true);
+    return (cluster.now - startedAt) / 1000;
+  };
+  return { cluster, kafka, write, bytesOn, secondsUntil };
+}
+
+function drain({ cluster }: Kafka, brokerId: number, throttle = 0): Promise<unknown> {
+  return cluster.request(routeTo.controller, AlterBalancer, {
+    drainBrokers: [brokerId],
+    replicationFactors: [],
+    throttle,
+  });
+}
+
+test.each([
+  ['balancer.throttled.rate', 0, 16],
+  ['the throttle of the request', 2 * mebibyte, 4],
+])('a new replica is copied at %s', async (_, throttle, seconds) => {
+  const { cluster, kafka, secondsUntil } = await clusterWithData([1, 2]);
+  await cluster.run(() => drain(kafka, 2, throttle));
+  await secondsUntil(3, 1);
+  const measured = await secondsUntil(3, 8 * mebibyte);
+  // The first response and a second of saved credit are free.
+  expect(measured).toBeGreaterThan(0.875 * seconds - 2);
+  expect(measured).toBeLessThan(seconds + 2);
+});
+
+test('a pause stops a copy, but not a follower of the same partition that catches up', async () => {
+  const { cluster, kafka, write, bytesOn, secondsUntil } = await clusterWithData([1, 2]);
+  const setMode = (mode: string) =>
+    cluster.run(() =>
+      kafka.admin.incrementalAlterConfigs([{ resource: { broker: null }, configs: { 'balancer.mode': mode } }]),
+    );
+  const request = { drainBrokers: [], replicationFactors: [{ topic: 't', replicationFactor: 3 }] };
+  await cluster.run(() => kafka.cluster.request(routeTo.controller, AlterBalancer, request));
+  await secondsUntil(3, 1);
+  await setMode('paused');
+  const follower = must(cluster.sim.nodes[1]);
+  follower.supervised = false;
+  follower.kill();
+  await cluster.run(write);
+  const copied = bytesOn(3);
+  follower.start();
+  expect(await secondsUntil(2, 16 * mebibyte)).toBeLessThan(8);
+  await cluster.run(() => cluster.sleep(10_000));
+  expect(bytesOn(3)).toBe(copied);
+  await setMode('auto');
+  await secondsUntil(3, 16 * mebibyte);
+});
+
+test('replicas leave a filling disk, but no more than necessary while their deletion is delayed', async () => {
+  const cluster = new LinkedCluster(3);
+  const kafka = cluster.client('client');
+  const producer = kafka.producer({ compression: 'none' });
+  await cluster.run(async () => {
+    await kafka.admin.createTopics({ t: { partitions: 30, replicationFactor: 1 } });
+    for (let partition = 0; partition < 30; partition++)
+      await producer.send('t', { partition, value: Buffer.alloc(mebibyte / 4) });
+  });
+  const node = must(cluster.sim.nodes[0]);
+  const { disk } = must(node.dataVolumes[0]);
+  const count = (): number => [...(node.node?.broker?.broker.replicas.all() ?? [])].length;
+  disk.capacityBytes = Math.round(disk.usedBytes() / 0.86);
+  await cluster.run(() => cluster.sleep(200_000));
+  expect(count()).toBeLessThan(10);
+  expect(disk.usedBytes() / disk.capacityBytes).toBeLessThan(0.8);
+  expect(disk.usedBytes() / disk.capacityBytes).toBeGreaterThan(0.7);
+});
