@@ -217,7 +217,8 @@ export class NodeDisk implements Disk {
     const space = volumeSpaceOf(await promised<fs.StatsFs>(path, (done) => fs.statfs(path, done)));
     const id = this.#volumeIds.get(path) ?? (await volumeIdOf(path));
     this.#volumeIds.set(path, id);
-    return { ...space, id };
+    // Directories with project quotas share a device, but not their space.
+    return { ...space, id: `${id}:${space.total}` };
   }
 
   /**

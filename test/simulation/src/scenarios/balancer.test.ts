@@ -26,17 +26,15 @@ test('moves of tiered topics and queues between brokers with two disks violate n
   expect(messages).toContainEqual(expect.stringMatching(/^the balancer reassigns .* \(drain\)/));
 });
 
-/** Returns a cluster whose topic `t` has one partition of 8 MiB on these brokers. */
+/** Returns a cluster whose topic `t` has one partition of 8 MiB on these brokers, and one more broker. */
 async function clusterWithData(replicas: number[]) {
-  const cluster = new LinkedCluster(3, { 'balancer.throttled.rate': String(mebibyte / 2) });
+  const cluster = new LinkedCluster(replicas.length + 1, { 'balancer.throttled.rate': String(mebibyte / 2) });
   const kafka = cluster.client('client');
   const write = async (): Promise<void> => {
     const producer = kafka.producer({ compression: 'none' });
     for (let count = 0; count < 64; count++) await producer.send('t', { value: Buffer.alloc(mebibyte / 8) });
   };
-  await cluster.run(() =>
-    kafka.admin.createTopics({ t: { assignment: [replicas], config: { 'min.insync.replicas': '1' } } }),
-  );
+  await cluster.run(() => kafka.admin.createTopics({ t: { assignment: [replicas] } }));
   await cluster.run(write);
   const replicasOf = (id: number): Replicas | undefined => cluster.sim.nodes[id - 1]?.node?.broker?.broker.replicas;
   const bytesOn = (id: number): number => replicasOf(id)?.get('t', 0)?.log?.sizeInBytes ?? 0;
@@ -71,26 +69,26 @@ test.each([
 });
 
 test('a pause stops a copy, but not a follower of the same partition that catches up', async () => {
-  const { cluster, kafka, write, bytesOn, secondsUntil } = await clusterWithData([1, 2]);
+  const { cluster, kafka, write, bytesOn, secondsUntil } = await clusterWithData([1, 2, 3]);
   const setMode = (mode: string) =>
     cluster.run(() =>
       kafka.admin.incrementalAlterConfigs([{ resource: { broker: null }, configs: { 'balancer.mode': mode } }]),
     );
-  const request = { drainBrokers: [], replicationFactors: [{ topic: 't', replicationFactor: 3 }] };
+  const request = { drainBrokers: [], replicationFactors: [{ topic: 't', replicationFactor: 4 }] };
   await cluster.run(() => kafka.cluster.request(routeTo.controller, AlterBalancer, request));
-  await secondsUntil(3, 1);
+  await secondsUntil(4, 1);
   await setMode('paused');
   const follower = must(cluster.sim.nodes[1]);
   follower.supervised = false;
   follower.kill();
   await cluster.run(write);
-  const copied = bytesOn(3);
+  const copied = bytesOn(4);
   follower.start();
   expect(await secondsUntil(2, 16 * mebibyte)).toBeLessThan(8);
   await cluster.run(() => cluster.sleep(10_000));
-  expect(bytesOn(3)).toBe(copied);
+  expect(bytesOn(4)).toBe(copied);
   await setMode('auto');
-  await secondsUntil(3, 16 * mebibyte);
+  await secondsUntil(4, 16 * mebibyte);
 });
 
 test('replicas leave a filling disk, but no more than necessary while their deletion is delayed', async () => {

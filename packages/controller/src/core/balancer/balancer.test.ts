@@ -152,6 +152,16 @@ describe('a joining broker', () => {
     expect([1, 2, 3].map((id) => harness.replicasOn(id))).toEqual([2, 2, 2]);
   });
 
+  test('gets its share although it joins at the end of a rebalance', () => {
+    const harness = cluster(3);
+    for (const id of [4, 5, 6, 7, 8]) harness.start(id);
+    startSlowly(harness);
+    harness.start(9);
+    harness.bytesPerSecond = Infinity;
+    harness.settle();
+    expect(harness.replicasOn(9)).toBe(4);
+  });
+
   test('waits while another broker is offline', () => {
     const harness = cluster(3);
     harness.kill(1);
@@ -233,6 +243,16 @@ describe('a drain', () => {
     harness.request({ drainBrokers: [5] });
     harness.run(10);
     expect(harness.partition('u').replicas).not.toContain(5);
+  });
+
+  test("reports a client's reassignment that it has to wait for", () => {
+    const harness = cluster(5);
+    harness.addTopic('u', [mebibyte], { assignments: [[4]] });
+    harness.kill(5);
+    reassign(harness, 'u', 0, [5]);
+    harness.request({ drainBrokers: [4] });
+    harness.run(30);
+    expect(harness.balancer.report.waits).toMatchObject([{ cause: 'drain', partitions: [{ topic: 'u' }] }]);
   });
 
   test('works for a broker that is already unregistered', () => {

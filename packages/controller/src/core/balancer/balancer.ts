@@ -16,7 +16,7 @@ import { activeBrokers, findCauses, namesOf, rebalanceOf, Stability, type Causes
 import type { ExplainedWait } from './explanations.ts';
 import { planFulfillment } from './intentions.ts';
 import { cancelMoves } from './moves.ts';
-import { planInputOf } from './plan-input.ts';
+import { movesInProgress, planInputOf } from './plan-input.ts';
 import { CopyProgress, emptyReport, loadsOf, reportOf, type Report } from './report.ts';
 import { runRound, type Round } from './round.ts';
 
@@ -53,7 +53,8 @@ export class Balancer {
 
   /** Call it every second, and again soon if the decision is unfinished. */
   decide(context: DecisionContext): PeriodicDecision {
-    this.#stability.observe(context);
+    // A broker that starts or stops can call for other moves than those that the rebalance has made.
+    if (this.#stability.observe(context)) this.#rebalanced.clear();
     const decision = this.#round === undefined ? this.#check(context) : this.#continueRound(context);
     return { ...decision, events: [...(decision.events ?? []), ...this.#newWaits()] };
   }
@@ -89,8 +90,7 @@ export class Balancer {
     return (function* () {
       const input = yield* inputSteps;
       const plan = yield* planMoves(input);
-      const inProgress = input.partitions.filter(({ image }) => image.cause !== undefined);
-      const report = yield* reportOf(inProgress, plan);
+      const report = yield* reportOf(yield* movesInProgress(input), plan);
       const brokers = yield* loadsOf(input, plan);
       return { errorCode: ErrorCode.NONE, ...report, waits: [...found.waits, ...report.waits], brokers };
     })();
@@ -108,9 +108,7 @@ export class Balancer {
     }
     const { causes, waits } = findCauses(context, image.balancer, this.#stability);
     this.#causeWaits = waits;
-    // A broker that starts or stops can call for other moves than those that have been made.
-    if (this.#stability.stableMs(now) === 0 || rebalanceOf(context, image.balancer) === undefined)
-      this.#rebalanced.clear();
+    if (rebalanceOf(context, image.balancer) === undefined) this.#rebalanced.clear();
     if (namesOf(causes).length === 0 && !hasMoves) {
       this.#publish(emptyReport, image.balancer);
       return { records: [] };

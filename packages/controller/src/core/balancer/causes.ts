@@ -1,6 +1,6 @@
 /** Finds the causes for which replicas must move now, and those that have to wait. It reads no partition. */
 import { sameList, type Millis } from '@tidelog/base';
-import type { BalancerIntentions, MetadataImage } from '@tidelog/metadata';
+import { ReassignmentCause, type BalancerIntentions, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { diskLimitsOf, type DiskLimits } from '@tidelog/metadata/planner';
 import type { MoveCause } from '@tidelog/protocol';
 import type { DecisionContext } from '../decision.ts';
@@ -10,6 +10,20 @@ import * as explain from './explanations.ts';
 
 /** Optional moves wait this long after a broker has started or stopped. A shorter absence needs no operator. */
 export const settleMs: Millis = 60_000;
+
+export const storedCauses: Readonly<Record<MoveCause, ReassignmentCause>> = {
+  'lost-broker': ReassignmentCause.LOST_BROKER,
+  'replication-factor': ReassignmentCause.REPLICATION_FACTOR,
+  drain: ReassignmentCause.DRAIN,
+  'disk-usage': ReassignmentCause.DISK_USAGE,
+  rebalance: ReassignmentCause.REBALANCE,
+};
+const causeNames = new Map(Object.entries(storedCauses).map(([name, stored]) => [stored, name as MoveCause]));
+
+/** Returns the cause of the balancer's move that is in progress, if there is one. */
+export function causeOf({ cause }: Pick<PartitionImage, 'cause'>): MoveCause | undefined {
+  return cause === undefined ? undefined : causeNames.get(cause);
+}
 
 /** Measures for how long the set of active brokers has not changed, and for how long a broker has been missing. */
 export class Stability {
@@ -22,12 +36,15 @@ export class Stability {
     this.#healthyAt = now;
   }
 
-  observe(context: DecisionContext): void {
+  /** Returns true if a broker has started or stopped since the last call. */
+  observe(context: DecisionContext): boolean {
     const { image, now } = context;
     const epochs = activeBrokers(image).map((id) => image.cluster.brokerEpoch(id));
-    if (!sameList(epochs, this.#epochs)) this.#stableSince = now;
+    const hasChanged = !sameList(epochs, this.#epochs);
+    if (hasChanged) this.#stableSince = now;
     this.#epochs = epochs;
     if (impairedBrokers(context, image.balancer).length === 0) this.#healthyAt = now;
+    return hasChanged;
   }
 
   stableMs(now: Millis): Millis {

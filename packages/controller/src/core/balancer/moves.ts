@@ -1,12 +1,6 @@
 /** Starts and cancels the balancer's reassignments. */
 import { getOrCreate, must, type Uuid } from '@tidelog/base';
-import {
-  ReassignmentCause,
-  type BalancerIntentions,
-  type PartitionChangeRecord,
-  type PartitionImage,
-  type TopicImage,
-} from '@tidelog/metadata';
+import type { BalancerIntentions, PartitionChangeRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
 import type { Move } from '@tidelog/metadata/planner';
 import type { MoveCause } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
@@ -16,24 +10,10 @@ import { without } from '../lists.ts';
 import { noLeader } from '../partition-change.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
 import { minInSyncReplicas } from '../topic-settings.ts';
-import { diskLimits, rebalanceOf } from './causes.ts';
+import { causeOf, diskLimits, rebalanceOf, storedCauses } from './causes.ts';
 import type { PartitionToPlan } from './plan-input.ts';
 
 export type PlannedMove = Move<PartitionToPlan>;
-
-const storedCauses: Readonly<Record<MoveCause, ReassignmentCause>> = {
-  'lost-broker': ReassignmentCause.LOST_BROKER,
-  'replication-factor': ReassignmentCause.REPLICATION_FACTOR,
-  drain: ReassignmentCause.DRAIN,
-  'disk-usage': ReassignmentCause.DISK_USAGE,
-  rebalance: ReassignmentCause.REBALANCE,
-};
-const causeNames = new Map(Object.entries(storedCauses).map(([name, stored]) => [stored, name as MoveCause]));
-
-/** Returns the cause of the balancer's move that is in progress, if there is one. */
-export function causeOf({ cause }: Pick<PartitionImage, 'cause'>): MoveCause | undefined {
-  return cause === undefined ? undefined : causeNames.get(cause);
-}
 
 /** Returns true unless the move only changes the order of the replicas. */
 export function changesBrokers({ partition, replicas, newReplicas }: PlannedMove): boolean {

@@ -8,19 +8,24 @@ import {
   type TopicImage,
 } from '@tidelog/metadata';
 import type { PlanBroker, PlanBrokerState, PlanInput, PlanPartition, Volume } from '@tidelog/metadata/planner';
+import type { MoveCause } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
 import type { DecisionContext } from '../decision.ts';
-import { without } from '../lists.ts';
+import { filterEach, without } from '../lists.ts';
 import { noLeader } from '../partition-change.ts';
 import type { SizeReport } from '../storage-reports.ts';
-import { diskLimits, type Causes } from './causes.ts';
+import { causeOf, diskLimits, type Causes } from './causes.ts';
 
 export interface PartitionToPlan extends PlanPartition {
   readonly topicId: Uuid;
   readonly image: PartitionImage;
   /** The bytes that the adding replicas have yet to copy. */
   readonly missingBytes: number;
+  /** The most urgent cause that waits for the reassignment in progress. A client can have started that one. */
+  readonly movingFor: MoveCause | undefined;
 }
+
+export type MovingPartition = PartitionToPlan & { readonly movingFor: MoveCause };
 
 export interface Sources {
   readonly causes: Causes;
@@ -68,6 +73,21 @@ export function planInputOf(context: DecisionContext, sources: Sources): Stepped
   })();
 }
 
+export function* movesInProgress({ partitions }: PlanInput<PartitionToPlan>): Stepped<MovingPartition[]> {
+  return (yield* filterEach(partitions, ({ movingFor }) => movingFor !== undefined)) as MovingPartition[];
+}
+
+function movingForOf(
+  partition: PartitionImage,
+  causes: Causes,
+  replicationFactor: number | undefined,
+): MoveCause | undefined {
+  if (!isReassigning(partition)) return undefined;
+  if (partition.removingReplicas.some((id) => causes.lostBrokers.includes(id))) return 'lost-broker';
+  if (partition.removingReplicas.some((id) => causes.drainingBrokers.includes(id))) return 'drain';
+  return replicationFactor === undefined ? causeOf(partition) : 'replication-factor';
+}
+
 function stateOf(image: MetadataImage, causes: Causes, brokerId: number): PlanBrokerState {
   const { cluster } = image;
   if (causes.drainingBrokers.includes(brokerId)) return 'draining';
@@ -109,7 +129,9 @@ function* partitionsOf(
       const copies = copiesByKey.get(key) ?? [];
       const toPlan = partitionOf(topic, { partitionId, partition, copies });
       project(toPlan, copies, volumes);
-      partitions.push({ ...toPlan, replicationFactor: factors.get(topic.id), isRebalanced: rebalanced.has(key) });
+      const replicationFactor = factors.get(topic.id);
+      const movingFor = movingForOf(partition, causes, replicationFactor);
+      partitions.push({ ...toPlan, replicationFactor, movingFor, isRebalanced: rebalanced.has(key) });
       yield;
     }
   }
@@ -119,7 +141,7 @@ function* partitionsOf(
 function partitionOf(
   topic: TopicImage,
   { partitionId, partition, copies }: { partitionId: number; partition: PartitionImage; copies: readonly Copy[] },
-): PartitionToPlan {
+): Omit<PartitionToPlan, 'movingFor'> {
   const replicas = without(partition.replicas, partition.removingReplicas);
   const bytes = Math.max(0, ...copies.map((copy) => copy.bytes));
   const missingOn = (id: number): number => bytes - (copies.find(({ brokerId }) => brokerId === id)?.bytes ?? 0);
@@ -143,7 +165,7 @@ function partitionOf(
 
 /** Charges the volumes for the bytes that the partition's replicas still lack, and credits the logs that will go. */
 function project(
-  { replicas, directories = [], bytes }: PartitionToPlan,
+  { replicas, directories = [], bytes }: PlanPartition,
   copies: readonly Copy[],
   volumes: ReadonlyMap<Uuid, ProjectedVolume>,
 ): void {

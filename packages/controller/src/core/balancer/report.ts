@@ -6,8 +6,7 @@ import { maxListedMoves, type AlterBalancer, type MoveCause, type ResponseOf } f
 import { without } from '../lists.ts';
 import { settleMs } from './causes.ts';
 import * as explain from './explanations.ts';
-import { causeOf } from './moves.ts';
-import { partitionKey, type PartitionToPlan } from './plan-input.ts';
+import { partitionKey, type MovingPartition, type PartitionToPlan } from './plan-input.ts';
 
 type Response = ResponseOf<typeof AlterBalancer>;
 export type Report = Readonly<Pick<Response, 'totals' | 'moves' | 'waits'>>;
@@ -17,10 +16,10 @@ export const emptyReport: Report = { totals: [], moves: [], waits: [] };
 const maxListedPartitions = 10;
 
 /** Explains why a move in progress does not complete. Returns undefined if it advances. */
-export type ExplainMove = (partition: PartitionToPlan, cause: MoveCause) => explain.Explanation | undefined;
+export type ExplainMove = (partition: MovingPartition) => explain.Explanation | undefined;
 
 export function* reportOf(
-  inProgress: readonly PartitionToPlan[],
+  inProgress: readonly MovingPartition[],
   plan: Plan<PartitionToPlan>,
   explainMove: ExplainMove = () => undefined,
 ): Stepped<Report> {
@@ -29,10 +28,10 @@ export function* reportOf(
   const planned = new Set(plan.moves.map(({ partition }) => partition));
   for (const partition of inProgress.filter((one) => !planned.has(one))) {
     const { replicas, isr, addingReplicas } = partition.image;
-    const cause = must(causeOf(partition.image));
+    const cause = partition.movingFor;
     const move = { from: without(replicas, addingReplicas), to: partition.replicas, bytes: partition.missingBytes };
     report.addMove(partition, { ...move, cause, isStarted: true }, without(addingReplicas, isr).length);
-    const explanation = explainMove(partition, cause);
+    const explanation = explainMove(partition);
     if (explanation !== undefined) report.addWait(cause, explanation, partition);
     yield;
   }
@@ -100,10 +99,10 @@ export class CopyProgress {
 
   /** Explains why a move in progress does not complete. Returns undefined if it advances. */
   explain(
-    partition: PartitionToPlan,
-    cause: MoveCause,
+    partition: MovingPartition,
     { image, now, throttle }: { readonly image: MetadataImage; readonly now: Millis; readonly throttle: number },
   ): explain.Explanation | undefined {
+    const cause = partition.movingFor;
     if (partition.leader < 0) return explain.blocked(cause, { obstacle: 'no-leader' });
     const copying = without(partition.image.addingReplicas, partition.isr);
     // After the copy, a move can still wait for its other replicas to be in sync.

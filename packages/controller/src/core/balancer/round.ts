@@ -1,5 +1,5 @@
 /** One round of the balancer: it plans from one metadata image, and then starts the moves that fit. */
-import { counted, must, type LogEvent, type Stepped, type Uuid } from '@tidelog/base';
+import { counted, type LogEvent, type Stepped, type Uuid } from '@tidelog/base';
 import { balancerThrottle, type MetadataRecord } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
@@ -8,8 +8,15 @@ import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
 import type { Causes } from './causes.ts';
 import { paused } from './explanations.ts';
 import { planFulfillment, planJoin } from './intentions.ts';
-import { causeOf, changesBrokers, CopyWindows, startMove, type PlannedMove } from './moves.ts';
-import { partitionKey, planInputOf, type PartitionToPlan, type Sources } from './plan-input.ts';
+import { changesBrokers, CopyWindows, startMove, type PlannedMove } from './moves.ts';
+import {
+  movesInProgress,
+  partitionKey,
+  planInputOf,
+  type MovingPartition,
+  type PartitionToPlan,
+  type Sources,
+} from './plan-input.ts';
 import { reportOf, type CopyProgress, type Report } from './report.ts';
 
 /** Each step gets the current context and returns one decision, which the controller appends before the next step. */
@@ -45,14 +52,12 @@ function* plan(
 ): Stepped<Planned> {
   const input = yield* inputSteps;
   const result = yield* planMoves(input);
-  const inProgress = yield* filterEach(input.partitions, (partition) => partition.image.cause !== undefined);
+  const inProgress = yield* movesInProgress(input);
   const isPaused = settings.current['balancer.mode'] === 'paused';
   progress.observe(isPaused ? [] : inProgress, now);
   const facts = { image, now, throttle: balancerThrottle(image.balancer, settings.current) };
   onReport(
-    yield* reportOf(inProgress, result, (partition, cause) =>
-      isPaused ? paused : progress.explain(partition, cause, facts),
-    ),
+    yield* reportOf(inProgress, result, (partition) => (isPaused ? paused : progress.explain(partition, facts))),
   );
   const copying = yield* filterEach(result.moves, changesBrokers);
   const isRebalanced = causes.rebalance !== undefined && copying.length === 0 && inProgress.length === 0;
@@ -110,10 +115,10 @@ function* execute(first: DecisionContext, options: RoundOptions, planning: Stepp
   return { records: planFulfillment(context, { resizedTopics, isRebalanced: true }), events };
 }
 
-function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly PartitionToPlan[]): Stepped<PlannedMove[]> {
+function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly MovingPartition[]): Stepped<PlannedMove[]> {
   const windows = new CopyWindows();
-  for (const { image, bytes } of inProgress) {
-    for (const id of without(image.addingReplicas, image.isr)) windows.add(must(causeOf(image)), id, bytes);
+  for (const { image, bytes, movingFor } of inProgress) {
+    for (const id of without(image.addingReplicas, image.isr)) windows.add(movingFor, id, bytes);
     yield;
   }
   return yield* filterEach(moves, ({ cause, newReplicas, partition: { bytes } }) => {
