@@ -1,6 +1,7 @@
 /** Entry point of `npm run bench`. See bench/README.md. */
 import { spawnSync } from 'node:child_process';
 import { readFlags, repositoryRoot } from '@tidelog/harness';
+import { balancer } from './benchmarks/balancer.ts';
 import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
 import { clusterSize } from './benchmarks/cluster-size.ts';
@@ -35,6 +36,7 @@ const standalone = [
   failover,
   clusterScale,
   clusterSize,
+  balancer,
   tieredStorage,
   growth,
   soak,

@@ -4,3 +4,4 @@ export type { Mutation } from './mutations/mutating.ts';
 export { mutations } from './mutations/mutations.ts';
 export { Violation } from './violation.ts';
 export { clusterOnHosts, costsOf, type Costs } from './efficiency/cluster-costs.ts';
+export { LinkedCluster } from './efficiency/linked-cluster.ts';

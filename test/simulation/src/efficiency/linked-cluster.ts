@@ -45,6 +45,14 @@ export class LinkedCluster {
     return links;
   }
 
+  /** Limits the total rate at which a host sends to the other nodes. */
+  limitUplink(host: string, mbitPerSecond: number): void {
+    const bottleneck = { bytesPerMs: 125 * mbitPerSecond, windowBytes: 1_048_576, segmentBytes: 65_536 };
+    const queue = { busyUntil: 0 };
+    for (const { hostName } of this.sim.allNodes)
+      if (hostName !== host) this.sim.network.link(host, hostName).limit(bottleneck, queue);
+  }
+
   /** Creates a client on a host of any name. */
   client(host: string, options: Partial<KafkaOptions> = {}): Kafka {
     const brokers = this.sim.nodes.map(({ hostName }) => `${hostName}:9092`);

@@ -50,6 +50,11 @@ export interface Bottleneck {
   readonly segmentBytes: number;
 }
 
+/** Links that share a network interface share its queue. */
+export interface LinkQueue {
+  busyUntil: Millis;
+}
+
 const retransmissionMs = 200;
 
 export class Link {
@@ -58,7 +63,7 @@ export class Link {
   readonly #onHealed: (() => void)[] = [];
   #filter: PacketFilter | undefined;
   #bottleneck: Bottleneck | undefined;
-  #busyUntil: Millis = 0;
+  #queue: LinkQueue = { busyUntil: 0 };
   #sentBytes = 0;
   #requests = 0;
 
@@ -88,7 +93,8 @@ export class Link {
     this.#requests++;
   }
 
-  limit(bottleneck: Bottleneck): void {
+  limit(bottleneck: Bottleneck, queue: LinkQueue = this.#queue): void {
+    this.#queue = queue;
     this.#bottleneck = bottleneck;
   }
 
@@ -96,8 +102,8 @@ export class Link {
   transmit(bytes: number, now: Millis): Millis {
     this.#sentBytes += bytes;
     if (this.#bottleneck === undefined) return now + this.delayMs(bytes);
-    this.#busyUntil = Math.max(this.#busyUntil, now) + bytes / this.#bottleneck.bytesPerMs;
-    return this.#busyUntil + this.delayMs(0);
+    this.#queue.busyUntil = Math.max(this.#queue.busyUntil, now) + bytes / this.#bottleneck.bytesPerMs;
+    return this.#queue.busyUntil + this.delayMs(0);
   }
 
   /** Returns true if the packet cannot pass until the link heals. */
