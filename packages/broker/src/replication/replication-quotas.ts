@@ -4,7 +4,7 @@
  * The balancer's new replicas have a limit of their own, balancer.throttled.rate.
  */
 import { ConfigResourceType, overrideOf, type Settings } from '@tidelog/config';
-import { TokenBucket, WindowedRate, type Clock } from '@tidelog/base';
+import { TokenBucket, WindowedRate, type Clock, type Millis } from '@tidelog/base';
 import {
   balancerThrottle,
   isBalancerCopying,
@@ -26,10 +26,12 @@ type Throttled = 'all' | ReadonlySet<number>;
 
 const sides = ['leader', 'follower'] as const;
 /**
- * A throttled follower retries after up to a second, and must not lose that second's share. The maximum lets a higher
- * rate take effect soon.
+ * The leader paces the balancer's copies with small bursts. A throttled follower retries only after a second, and must
+ * not lose that second's share.
  */
-const balancerBucket = { burstMs: 1000, initialCreditMs: 0, maxThrottleMs: 30_000 };
+const balancerBurstMs = { leader: 20, follower: 1000 };
+/** After a large batch at a low rate, this lets a higher rate take effect soon. */
+const maxThrottleMs = 30_000;
 
 export class ReplicationQuotas {
   readonly #options: ReplicationQuotasOptions;
@@ -46,8 +48,9 @@ export class ReplicationQuotas {
       windowMs: current['replication.quota.window.size.seconds'] * 1000,
     };
     this.#measured = { leader: new WindowedRate(sampling), follower: new WindowedRate(sampling) };
-    const bucket = (): TokenBucket => new TokenBucket(balancerBucket, options.clock.monotonic());
-    this.#balancerBuckets = { leader: bucket(), follower: bucket() };
+    const bucket = (burstMs: Millis): TokenBucket =>
+      new TokenBucket({ burstMs, initialCreditMs: 0, maxThrottleMs }, options.clock.monotonic());
+    this.#balancerBuckets = { leader: bucket(balancerBurstMs.leader), follower: bucket(balancerBurstMs.follower) };
   }
 
   onMetadata(image: MetadataImage, delta: MetadataDelta): void {
@@ -58,20 +61,16 @@ export class ReplicationQuotas {
   }
 
   /**
-   * Returns true if the follower's replica must not get records now. A follower in the ISR is never throttled, because
-   * that would block every write with acks=all.
+   * Returns how long the follower's replica must not get records: 0 if it may, and Infinity if the end is unknown. A
+   * follower in the ISR is never throttled, because that would block every write with acks=all.
    */
-  isThrottled(side: ReplicationSide, replica: Replica, followerId: number): boolean {
+  throttleMs(side: ReplicationSide, replica: Replica, followerId: number): Millis {
     const { clock, settings } = this.#options;
-    if (this.#isBalancerCopy(replica, followerId)) {
-      const isPaused = settings.current['balancer.mode'] === 'paused';
-      if (isPaused || this.#balancerBuckets[side].throttleMs(clock.monotonic()) > 0) return true;
-    }
-    if (!this.#isListed(side, replica) || replica.inSyncReplicas.includes(followerId)) return false;
-    const { current } = settings;
-    const rate =
-      side === 'leader' ? current['leader.replication.throttled.rate'] : current['follower.replication.throttled.rate'];
-    return this.#measured[side].perSecond(clock.monotonic()) > rate;
+    const isListed = this.#isListed(side, replica) && !replica.inSyncReplicas.includes(followerId);
+    if (isListed && this.#isExceeded(side)) return Infinity;
+    if (!this.#isBalancerCopy(replica, followerId) || replica.waitsFor(followerId)) return 0;
+    if (settings.current['balancer.mode'] === 'paused') return Infinity;
+    return this.#balancerBuckets[side].throttleMs(clock.monotonic());
   }
 
   /** Records the bytes that a follower has fetched. Bytes to which no quota applies are ignored. */
@@ -80,6 +79,14 @@ export class ReplicationQuotas {
     if (this.#isBalancerCopy(replica, followerId))
       this.#balancerBuckets[side].take(bytes, balancerThrottle(image().balancer, settings.current), clock.monotonic());
     if (this.#isListed(side, replica)) this.#measured[side].record(bytes, clock.monotonic());
+  }
+
+  #isExceeded(side: ReplicationSide): boolean {
+    const { clock, settings } = this.#options;
+    const { current } = settings;
+    const rate =
+      side === 'leader' ? current['leader.replication.throttled.rate'] : current['follower.replication.throttled.rate'];
+    return this.#measured[side].perSecond(clock.monotonic()) > rate;
   }
 
   #isListed(side: ReplicationSide, { topic, partition }: Replica): boolean {

@@ -10,7 +10,7 @@ class Follower {
   readonly replica = { topicId: 't', partition: 0, leaderEpoch: 0, isInSync: true, logStartOffset: 0, ...endingAt(5) };
   readonly #core = new FetcherCore<FollowedReplica, FetchedData>({
     backoffMaxMs: 1000,
-    isThrottled: () => false,
+    throttleMs: () => 0,
     maxPartitions: () => 10,
   });
   #followed: FollowedPartition<FollowedReplica> | undefined;
