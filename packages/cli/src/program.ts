@@ -38,6 +38,7 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
   'Cluster administration': {
     cluster: async () => (await import('./commands/cluster.ts')).addCluster,
     brokers: async () => (await import('./commands/brokers.ts')).addBrokers,
+    balancer: async () => (await import('./commands/balancer.ts')).addBalancer,
     disks: async () => (await import('./commands/disks.ts')).addDisks,
     quorum: async () => (await import('./commands/quorum.ts')).addQuorum,
     reassign: async () => (await import('./commands/reassign.ts')).addReassign,

@@ -1,4 +1,15 @@
-/** Cluster health, consumer lag, offset resets and broker draining, shared by the CLI and the console. */
+/** Cluster health, consumer lag, offset resets and the balancer's requests, shared by the CLI and the console. */
+export {
+  alterBalancer,
+  describeBalancer,
+  findBalancer,
+  previewBalancer,
+  totalWork,
+  type BalancerPlan,
+  type BalancerRequest,
+  type BalancerStatus,
+} from './balancer/balancer-requests.ts';
+export { uncordonCommand, waitText, workText } from './balancer/core/balancer-text.ts';
 export { acceptLoss, type AcceptedLoss, type AcceptLossOptions } from './cluster/accept-loss.ts';
 export { readConsumerLag, readListedLag, readShareLag, type PartitionLag } from './cluster/consumer-lag.ts';
 export { groupRequests, kindOf, readGroupKind, type GroupKind } from './cluster/group-kinds.ts';
@@ -30,8 +41,7 @@ export {
 export { readReassignments } from './reassignment/reassignment-progress.ts';
 export { readTimeLag, totalLag } from './cluster/time-lag.ts';
 export { allVisible, type Visibility } from './cluster/visibility.ts';
-export { drainGoal } from './drain/core/drain-plan.ts';
-export { drainedBrokers, Drains } from './drain/drains.ts';
+export { cordonedBrokers } from './cluster/cordoned-brokers.ts';
 export { causes, finding, redacted, type Cause } from './health/core/causes.ts';
 export { rebalanceWindowMs } from './health/core/client-findings.ts';
 export { abridged, brokerState, diagnose, diagnoseNode } from './health/core/diagnosis.ts';
@@ -62,14 +72,14 @@ export {
 export { summarizePartitions } from './health/core/partition-summary.ts';
 export { probeResultOf, type Address, type ProbeResult } from './health/core/probe.ts';
 export { remoteFindings, remoteStorageOf } from './health/core/remote-storage.ts';
-export { examineCluster, queryBroker, readReport, type AddressReport } from './health/examine.ts';
-export { readClusterSnapshot, type ClusterSnapshot } from './reassignment/cluster-snapshot.ts';
-export { balancedAssignment } from './reassignment/core/balanced-assignment.ts';
-export { rebalanceGoal, replicationFactorGoal } from './reassignment/core/goals.ts';
-export { unplaceableReason } from './reassignment/core/plan-progress.ts';
-export type { ReassignmentGoal } from './reassignment/core/reassignment-plan.ts';
-export { previewPlan } from './reassignment/plan-preview.ts';
-export { ReassignmentLoop, type ReassignmentOutcome } from './reassignment/reassignment-loop.ts';
-export { alterReplicas, listReassignments } from './reassignment/reassignments.ts';
+export {
+  balancerSource,
+  examineCluster,
+  queryBalancer,
+  queryBroker,
+  readReport,
+  type AddressReport,
+} from './health/examine.ts';
+export { alterReplicas, listReassignments, listReassignmentsWithCauses } from './reassignment/reassignments.ts';
 export { removeThrottles } from './reassignment/throttle.ts';
 export type { Finding } from './views/health.ts';

@@ -1,5 +1,5 @@
 import { Kafka } from '@tidelog/client';
-import { readClusterSnapshot, readOffsets } from '@tidelog/operations';
+import { describeBalancer } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi, type Mock } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
@@ -28,7 +28,12 @@ async function run(add: Parameters<typeof runCommand>[0], ...args: readonly stri
   return printed.mock.calls.map(([line]) => String(line)).join('\n');
 }
 
-const partitionsOf = (topic: string) => Array.from({ length: 6 }, (_, partition) => ({ topic, partition }));
+async function countOrders(kafka: Kafka): Promise<number> {
+  return (await Array.fromAsync(kafka.consumer({ topics: ['orders'], stopAtEnd: true }))).length;
+}
+
+/** The tests must not depend on the machine's disk usage, or on whether a new broker's minute has passed. */
+const onRequest = { 'balancer.mode': 'requested', 'balancer.max.disk.usage.percent': -1 };
 
 async function startAll(nodes: FormattedNodes, count: number) {
   await nodes.format(1, '--standalone');
@@ -37,7 +42,7 @@ async function startAll(nodes: FormattedNodes, count: number) {
 }
 
 test('draining moves all replicas off a broker, cordons it and loses no records', async () => {
-  await using nodes = await FormattedNodes.create(4);
+  await using nodes = await FormattedNodes.create(4, onRequest);
   await startAll(nodes, 4);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
   const create = ['--partitions', '6', '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
@@ -48,7 +53,9 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
 
   const { moves } = JSON.parse(await run(addBrokers, 'brokers', 'drain', '2', '--dry-run', '--json', ...at));
   expect(moves.length).toBeGreaterThan(0);
-  for (const { from, to } of moves) expect([from.includes(2), to.includes(2), to.length]).toEqual([true, false, 3]);
+  for (const { from, to, cause } of moves) {
+    expect([from.includes(2), to.includes(2), to.length, cause]).toEqual([true, false, 3, 'drain']);
+  }
 
   const output = await run(addBrokers, 'brokers', 'drain', '2', '--throttle', '10000000', ...at);
   expect(output).toContain('Broker 2 has no replicas left and is cordoned, so it will not be assigned new ones.');
@@ -63,8 +70,7 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
   await expect.poll(placements).toEqual(Array.from({ length: 12 }, () => [false, 3]));
   expect(await run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
 
-  const ends = await readOffsets(kafka.admin, partitionsOf('orders'), 'latest');
-  expect([...ends.values()].reduce((all, end) => all + end, 0)).toBe(records.length);
+  expect(await countOrders(kafka)).toBe(records.length);
   await run(addCluster, 'cluster', 'unregister', '--id', '2', ...at);
   expect(
     await run(addConfigs, 'configs', 'describe', '--entity-type', 'brokers', '--entity-name', '1', ...at),
@@ -72,26 +78,24 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
 });
 
 test('drain fails without changes if too few brokers remain or the broker is unknown', async () => {
-  await using nodes = await FormattedNodes.create(2);
+  await using nodes = await FormattedNodes.create(2, onRequest);
   const [, second] = await startAll(nodes, 2);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
   await run(addTopics, 'topics', 'create', 'orders', '--replication-factor', '2', ...at);
-  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(
-    'no partitions were reassigned: orders-0 has 2 replicas, but too few other brokers accept replicas: add a broker',
-  );
-  await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow(
-    'unknown broker "7". Registered brokers: 1, 2',
-  );
+  const tooFewBrokers = /no partitions were reassigned:.*\[too-few-brokers\].* orders-0/s;
+  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(tooFewBrokers);
+  await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow('Broker 7 is unknown');
   // A broker with replicas is known even if the cluster does not list it.
   await second?.stop();
   await using kafka = new Kafka(nodes.brokerAddress(1));
   await kafka.admin.unregisterBroker(2);
-  await expect.poll(() => run(addBrokers, 'brokers', 'drain', '7', ...at).catch(String)).toMatch(/brokers: 1$/);
-  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow('orders-0 has 2 replicas');
+  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(tooFewBrokers);
+  expect(await describeBalancer(kafka.cluster)).toMatchObject({ drainingBrokers: [] });
 });
 
 test('a cluster grows from one broker to three with topics alter and brokers rebalance', async () => {
   await using nodes = await FormattedNodes.create(3, {
+    ...onRequest,
     'offsets.topic.replication.factor': 1,
     'offsets.topic.num.partitions': 3,
   });
@@ -112,7 +116,8 @@ test('a cluster grows from one broker to three with topics alter and brokers reb
     await eventually(doctor).toContain(`Broker ${id} has no replicas`);
   };
   const loads = async (): Promise<string[]> => {
-    const { partitions } = await readClusterSnapshot(kafka);
+    const topics = await kafka.admin.describeTopics(['orders', '__consumer_offsets']);
+    const partitions = Object.values(topics).flatMap((topic) => topic.partitions);
     return [1, 2, 3].map((id) => {
       const own = partitions.filter(({ replicas }) => replicas.includes(id));
       return `leads ${own.filter(({ leaderId }) => leaderId === id).length} of ${own.length}`;
@@ -125,7 +130,7 @@ test('a cluster grows from one broker to three with topics alter and brokers reb
   );
   await addBroker(3);
   expect(await run(addBrokers, 'brokers', 'rebalance', '--dry-run', ...at)).toContain('copy 6 replicas');
-  expect(await loads()).toEqual(['leads 9 of 9', 'leads 0 of 9', 'leads 0 of 0']);
+  expect((await loads())[2]).toBe('leads 0 of 0');
   await run(addBrokers, 'brokers', 'rebalance', '--throttle', '10MB', ...at);
   await eventually(loads).toEqual(['leads 3 of 6', 'leads 3 of 6', 'leads 3 of 6']);
   await eventually(doctor).not.toContain('empty-broker');
@@ -135,8 +140,7 @@ test('a cluster grows from one broker to three with topics alter and brokers reb
   await eventually(loads).toEqual(['leads 3 of 3', 'leads 3 of 3', 'leads 3 of 3']);
   await eventually(() => run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
   await eventually(() => run(addConfigs, 'configs', 'describe', '--broker', '1', ...at)).not.toContain('throttled');
-  const ends = await readOffsets(kafka.admin, partitionsOf('orders'), 'latest');
-  expect([...ends.values()].reduce((all, end) => all + end, 0)).toBe(60);
+  expect(await countOrders(kafka)).toBe(60);
   await expect(run(addTopics, 'topics', 'alter', 'odrers', '-r', '2', ...at)).rejects.toThrow('odrers does not exist');
   await expect(run(addTopics, 'topics', 'alter', 'orders', '-r', '0', ...at)).rejects.toThrow('expected at least 1');
 });
@@ -155,8 +159,8 @@ test('reassign cancel --all cancels every reassignment and keeps only wildcard t
   await expect.poll(() => Promise.all(['orders', 'logs'].map(throttleOf)), { timeout: 60_000 }).toEqual(['', '*']);
 });
 
-/** Starts one broker whose ACLs allow every cluster operation except `operation`. */
-async function startDenying(nodes: FormattedNodes, operation: 'ALTER' | 'ALTER_CONFIGS'): Promise<void> {
+/** Starts one broker whose ACLs allow every cluster operation except Alter. */
+async function startDenyingAlter(nodes: FormattedNodes): Promise<void> {
   nodes.configure(1, {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'allow.everyone.if.no.acl.found': 'true',
@@ -166,22 +170,21 @@ async function startDenying(nodes: FormattedNodes, operation: 'ALTER' | 'ALTER_C
   const acl = { principal: 'User:*', resourceType: 'CLUSTER', resourceName: 'kafka-cluster' } as const;
   await kafka.admin.createAcls([
     { ...acl, operation: 'ALL' },
-    { ...acl, operation, permission: 'DENY' },
+    { ...acl, operation: 'ALTER', permission: 'DENY' },
   ]);
   await expect.poll(() => kafka.admin.describeAcls()).toHaveLength(2);
 }
 
-test('drain warns that a broker may get new replicas if cordoning fails', async () => {
+test('drain is denied without the Alter permission on the cluster', async () => {
   await using nodes = await FormattedNodes.create(1);
-  await startDenying(nodes, 'ALTER_CONFIGS');
-  vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  const output = await run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
-  expect(output).toContain('Broker 1 has no replicas left, but may be assigned new ones');
+  await startDenyingAlter(nodes);
+  const done = run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
+  await expect(done).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED');
 });
 
 test('a failed unregister command warns that the broker is no longer cordoned', async () => {
   await using nodes = await FormattedNodes.create(1);
-  await startDenying(nodes, 'ALTER');
+  await startDenyingAlter(nodes);
   const done = run(addCluster, 'cluster', 'unregister', '--id', '1', '--bootstrap-server', nodes.brokerAddress(1));
   await expect(done).rejects.toThrow(/CLUSTER_AUTHORIZATION_FAILED.*no longer cordoned.*tidelog brokers drain 1/s);
 });

@@ -1,15 +1,24 @@
-/** `tidelog cluster`: prints the cluster ID and brokers, and unregisters nodes, like kafka-cluster. */
+/** `tidelog cluster`: describes a cluster and unregisters nodes, like kafka-cluster, and grows it. */
 import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
 import { addressText, MultilineError } from '@tidelog/base';
 import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
+import { printOutcome, runIntention, withIntentionOptions, type IntentionFlags } from '../balancer/run-intention.ts';
 import { cordonBrokers, supportsCordoning } from '../drain/cordon.ts';
 import { noRetry } from '../support/admin.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
 
+interface GrowFlags extends IntentionFlags {
+  readonly replicationFactor: string;
+}
+
+const growExamples = `
+  tidelog cluster grow --dry-run    show the planned reassignments
+  tidelog cluster grow              after a single node has been joined by two others`;
+
 export function addCluster(program: Command): void {
-  const cluster = program.command('cluster').description('describe the cluster and unregister nodes');
+  const cluster = program.command('cluster').description('describe and grow the cluster, and unregister nodes');
   withCommonOptions(cluster.command('id').description('print the cluster ID')).action((flags: CommonFlags) =>
     withClient(flags, async (kafka) => {
       const { clusterId } = await describeCluster(kafka);
@@ -20,6 +29,10 @@ export function addCluster(program: Command): void {
   withCommonOptions(cluster.command('describe').description('print the cluster ID and list the brokers')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => showBrokers(kafka, flags)),
   );
+  withIntentionOptions(withCommonOptions(cluster.command('grow')), growExamples)
+    .description('replicate all topics to the new brokers, spread the leaders, and raise min.insync.replicas')
+    .option('-r, --replication-factor <n>', 'minimum number of replicas per partition', wholeNumber, '3')
+    .action((flags: GrowFlags) => withClient(flags, (kafka) => grow(kafka, flags)));
   withCommonOptions(cluster.command('unregister').description('unregister a broker that has been permanently removed'))
     .requiredOption('--id <broker>', 'node ID of the broker', wholeNumber)
     .action((flags: CommonFlags & { id: string }) => withClient(flags, (kafka) => unregister(kafka, flags)));
@@ -63,6 +76,19 @@ export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<voi
   // Apache Kafka has no health reports and no demotions.
   if (noReport === undefined || noReport === 'unsupported') return;
   console.log(`Demotions are unknown, because the request for the health report failed: ${noReport}`);
+}
+
+async function grow(kafka: Kafka, flags: GrowFlags): Promise<void> {
+  const factor = Number(flags.replicationFactor);
+  if (factor < 2) throw new Error(`invalid --replication-factor ${factor}: expected at least 2`);
+  const outcome = await runIntention(kafka, flags, {
+    request: { growTo: factor },
+    causes: ['replication-factor', 'rebalance'],
+    isPending: ({ replicationFactors, isRebalanceRequested, minInsyncReplicas }) =>
+      replicationFactors.length > 0 || isRebalanceRequested || minInsyncReplicas > 0,
+  });
+  if (outcome === undefined) return;
+  printOutcome(outcome, `All topics now have at least ${factor} replicas, and the brokers are balanced.`, flags);
 }
 
 async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Promise<void> {

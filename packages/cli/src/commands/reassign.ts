@@ -4,9 +4,18 @@
  */
 import { flattenPartitions, partitionName, settle, type Kafka, type KafkaError } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
-import { alterReplicas, balancedAssignment, listReassignments, removeThrottles } from '@tidelog/operations';
+import {
+  alterBalancer,
+  alterReplicas,
+  findBalancer,
+  listReassignments,
+  listReassignmentsWithCauses,
+  removeThrottles,
+} from '@tidelog/operations';
 import { Option, type Command } from 'commander';
+import { requestsOf } from '../balancer/plan-output.ts';
 import { cancelMoves, startMoves, unfinishedMoves, withLogDirs } from '../reassign/log-dirs.ts';
+import { proposedAssignment } from '../reassign/proposed-assignment.ts';
 import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printLines } from '../support/escaped-console.ts';
@@ -56,7 +65,7 @@ export function addReassign(program: Command): void {
   ).action((flags: FileFlags) => withClient(flags, (kafka) => verify(kafka, flags)));
   withCommonOptions(reassign.command('cancel').description('cancel the reassignments in a file, or all of them'))
     .addOption(fileOption().conflicts('all'))
-    .option('--all', 'cancel all reassignments between brokers, and remove their throttles')
+    .option('--all', "cancel the balancer's requests and all reassignments between brokers, and remove their throttles")
     .action((flags: CancelFlags) =>
       withClient(flags, (kafka) => (flags.all === true ? cancelAll : cancel)(kafka, flags)),
     );
@@ -89,7 +98,7 @@ async function generate(kafka: Kafka, flags: GenerateFlags): Promise<void> {
   const unknown = topics.find((name) => !current.some((entry) => entry.topic === name));
   if (unknown !== undefined)
     throw new Error(`topic ${unknown} does not exist, or you are not authorized to describe it`);
-  const proposed = balancedAssignment(current, chosen);
+  const proposed = proposedAssignment(current, chosen);
   if (flags.json === true) return printJson({ current, proposed });
   printLines(['Current partition replica assignment', JSON.stringify({ version: 1, partitions: current }), '']);
   printLines(['Proposed partition reassignment configuration', JSON.stringify({ version: 1, partitions: proposed })]);
@@ -118,16 +127,24 @@ async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
   report(flags, 'reassignment started', { entries, rejected: { ...rejected, ...unmoved }, before });
 }
 
-async function cancelAll({ admin }: Kafka, flags: CommonFlags): Promise<void> {
-  const entries = flattenPartitions(await admin.listPartitionReassignments()).map((one) => ({
-    ...one,
-    replicas: null,
-  }));
-  const rejected = await alterReplicas(admin, entries, { mayResize: true });
+async function cancelAll({ admin, cluster }: Kafka, flags: CommonFlags): Promise<void> {
+  const listMoving = async () => flattenPartitions(await admin.listPartitionReassignments());
+  const entries = await listMoving();
+  // The balancer would restart the moves of an intention that remains.
+  const balancer = await findBalancer(cluster);
+  if (balancer !== undefined) await alterBalancer(cluster, { cancelAll: true });
+  const remaining = (await listMoving()).map((one) => ({ ...one, replicas: null }));
+  const errors = Object.entries(await alterReplicas(admin, remaining, { mayResize: true }));
+  const rejected = Object.fromEntries(errors.filter(([, { code }]) => code !== 'NO_REASSIGNMENT_IN_PROGRESS'));
   if (entries.length === 0 && flags.json !== true) console.log('No reassignments are in progress.');
   report(flags, 'reassignment canceled', { entries, rejected });
-  const moving = flattenPartitions(await admin.listPartitionReassignments());
-  await removeThrottles(admin, await admin.listTopics({ internal: true }), () => true, moving);
+  if (balancer !== undefined && flags.json !== true) {
+    for (const request of requestsOf(balancer)) console.log(`Canceled the request to ${request}.`);
+  }
+  if (balancer?.totals.some(({ cause }) => cause === 'lost-broker' || cause === 'disk-usage') === true) {
+    console.error('Warning: the moves for a lost broker or a full disk start again unless balancer.mode is paused.');
+  }
+  await removeThrottles(admin, await listMoving());
 }
 
 async function cancel(kafka: Kafka, flags: CancelFlags): Promise<void> {
@@ -175,7 +192,7 @@ async function verify(kafka: Kafka, flags: FileFlags): Promise<void> {
 }
 
 async function list(kafka: Kafka, flags: CommonFlags): Promise<void> {
-  const rows = [...(await listReassignments(kafka.admin))].map(([name, partition]) => ({ name, ...partition }));
+  const rows = (await listReassignmentsWithCauses(kafka)).map((one) => ({ name: partitionName(one), ...one }));
   if (flags.json === true) return printJson(rows);
   if (rows.length === 0) return console.log('No reassignments are in progress.');
   printTable(rows, [
@@ -183,6 +200,7 @@ async function list(kafka: Kafka, flags: CommonFlags): Promise<void> {
     { title: 'REPLICAS', value: ({ replicas }) => replicas.join(',') },
     { title: 'ADDING', value: ({ addingReplicas }) => addingReplicas.join(',') },
     { title: 'REMOVING', value: ({ removingReplicas }) => removingReplicas.join(',') },
+    { title: 'CAUSE', value: ({ cause }) => cause ?? 'unknown' },
   ]);
 }
 

@@ -2,7 +2,9 @@
 import { KafkaError, parseBrokers } from '@tidelog/client';
 import { addressText, errorMessage, runSteps } from '@tidelog/base';
 import {
+  balancerSource,
   examineCluster,
+  queryBalancer,
   summarizePartitions,
   type Address,
   type AddressReport,
@@ -10,7 +12,7 @@ import {
 } from '@tidelog/operations';
 import { createClient } from '../support/admin.ts';
 import type { CommonFlags } from '../support/common-options.ts';
-import { probeAddress } from './probe-address.ts';
+import { probeAddress, probeTimeoutMs } from './probe-address.ts';
 
 export async function examine(flags: CommonFlags): Promise<Examination> {
   const addresses = parseBrokers(flags.bootstrapServer);
@@ -18,9 +20,20 @@ export async function examine(flags: CommonFlags): Promise<Examination> {
     addresses,
     async (address) => (await probeProvider(address, flags)) ?? probeAddress(address, flags),
   );
+  return await (examination.reports.length > 0 ? withBalancer : withPartitions)(examination, flags);
+}
+
+async function withBalancer(examination: Examination, flags: CommonFlags): Promise<Examination> {
+  const source = balancerSource(examination);
+  if (source === undefined) return examination;
+  await using kafka = createClient(addressText(source), Math.min(probeTimeoutMs, Number(flags.timeout)), flags);
+  return { ...examination, balancer: await queryBalancer(kafka.cluster) };
+}
+
+/** Without a report, the Metadata response still shows the partitions that the user may describe. */
+async function withPartitions(examination: Examination, flags: CommonFlags): Promise<Examination> {
   const entrance = examination.bootstrap.find(({ probe }) => probe.kind === 'ok');
-  if (examination.reports.length > 0 || entrance === undefined) return examination;
-  // Without a report, the Metadata response still shows the partitions that the user may describe.
+  if (entrance === undefined) return examination;
   await using kafka = createClient(addressText(entrance.address), Number(flags.timeout), flags);
   const { metadata } = kafka.cluster;
   try {

@@ -142,8 +142,14 @@ test('the layout for many cores survives the loss of a host, and a misplaced top
 
 test('the alerts select every cause that a node can detect, except notes', () => {
   const selected = Array.from(rules.matchAll(/cause=~?"([\w|-]+)"/g), ([, names = '']) => names.split('|')).flat();
-  // Only a client detects the first. The alerts for the others use metrics that name the group or the error.
-  const exempt = ['cannot-connect', 'group-slow', 'records-skipped', 'requests-rejected'] satisfies Cause[];
+  // Only a client detects the first two. The alerts for the others use metrics that name the group or the error.
+  const exempt = [
+    'cannot-connect',
+    'balancer-blocked',
+    'group-slow',
+    'records-skipped',
+    'requests-rejected',
+  ] satisfies Cause[];
   const problems = Object.entries(causes).flatMap(([cause, { severity }]) => (severity === 'info' ? [] : cause));
   // This note becomes a problem if it outlasts a deploy, which only the alert's delay can show.
   expect(new Set([...selected, ...exempt])).toEqual(new Set([...problems, 'frequent-rebalances']));

@@ -9,7 +9,7 @@ import { createClient } from '../support/admin.ts';
 import type { CommonFlags } from '../support/common-options.ts';
 
 /** The time limit for each request. A broker needs up to 1.5 seconds to probe a peer that does not respond. */
-const probeTimeoutMs = 4000;
+export const probeTimeoutMs = 4000;
 
 export async function probeAddress(address: Address, flags: CommonFlags): Promise<AddressReport> {
   const timeoutMs = Math.min(probeTimeoutMs, Number(flags.timeout));

@@ -41,6 +41,8 @@ export class WaitNotices implements RequestListener {
     if (isCanceled === true || (error as { readonly code?: unknown } | undefined)?.code === 'unsupportedVersion')
       return;
     const code = retriableCodeIn(response);
+    // Every preview of the balancer waits a few seconds for the log sizes.
+    if (api.name === 'AlterBalancer' && code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) return;
     if (error === undefined && code === undefined) return void this.#failingSince.delete(api.name);
     const since = this.#failingSince.get(api.name) ?? Date.now();
     this.#failingSince.set(api.name, since);

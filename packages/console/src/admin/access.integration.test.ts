@@ -9,6 +9,7 @@ import type { TrafficView, TransactionsView } from '@tidelog/operations/views';
 import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { finding } from '@tidelog/operations';
 import { allowAll, StandardAuthorizer, type Operation } from '@tidelog/security';
+import { alterBalancer } from '@tidelog/operations';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { fastify, type FastifyInstance } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -61,10 +62,10 @@ const table: readonly Route[] = [
     body: { entity: { user: 'bob' }, quotas: { producer_byte_rate: 1000 } },
     needs: ['ALTER_CONFIGS', 'CLUSTER'],
   },
-  { route: 'GET /rebalance', url: '/rebalance', needs: ['DESCRIBE', 'CLUSTER'] },
+  { route: 'GET /balancer', url: '/balancer', needs: ['DESCRIBE', 'CLUSTER'] },
   { route: 'GET /rebalance/plan', url: '/rebalance/plan', needs: ['DESCRIBE', 'CLUSTER'] },
   { route: 'POST /rebalance', url: '/rebalance', body: {}, needs: alterCluster },
-  { route: 'DELETE /rebalance', url: '/rebalance', method: 'DELETE', needs: alterCluster },
+  { route: 'DELETE /balancer/requests', url: '/balancer/requests', method: 'DELETE', needs: alterCluster },
   { route: 'GET /reassignments', url: '/reassignments', needs: ['DESCRIBE', 'CLUSTER'] },
   {
     route: 'POST /reassignments',
@@ -96,7 +97,6 @@ const table: readonly Route[] = [
   { route: 'GET /cluster', url: '/cluster', needs: ['DESCRIBE', 'CLUSTER'] },
   { route: 'GET /quorum', url: '/quorum', needs: ['DESCRIBE', 'CLUSTER'] },
   { route: 'GET /log-dirs', url: '/log-dirs', needs: ['DESCRIBE', 'CLUSTER'] },
-  { route: 'GET /drains', url: '/drains', needs: ['DESCRIBE', 'CLUSTER'] },
   { route: 'GET /brokers/:broker/configs', url: '/brokers/1/configs', needs: ['DESCRIBE_CONFIGS', 'CLUSTER'] },
   {
     route: 'PATCH /brokers/:broker/configs',
@@ -297,20 +297,29 @@ test('the subjects of an external registry are listed only with DESCRIBE on thei
   await app.close();
 });
 
-test('a throttled rebalance also requires ALTER_CONFIGS on the cluster and on the reassigned topics', async () => {
-  await using skewed = await createCluster({ brokers: 2 });
-  await using client = new Kafka(skewed.bootstrap);
-  await client.admin.createTopics({ orders: { assignment: [[1], [1]] } });
-  await skewed.produce('orders', [{ value: 'first' }]);
+test("the balancer's requests and waits name only the topics that the principal may describe", async () => {
+  await using servers = await createCluster({ brokers: 2 });
+  await using client = new Kafka(servers.bootstrap);
+  await client.admin.createTopics({ orders: { assignment: [[1]] } });
+  await alterBalancer(client.cluster, {
+    drainBrokers: [2],
+    replicationFactors: [{ topic: 'orders', replicationFactor: 2 }],
+  });
   const { app, grant } = await start('User:alice', [], client);
-  const statusWith = async (...needs: readonly Need[]): Promise<number> => {
-    grant([alterCluster, ...needs].map((need) => ['ALLOW', 'LITERAL', need] as const));
-    return (await app.inject({ url: '/rebalance', method: 'POST', payload: { throttle: 1_000_000 } })).statusCode;
+  const viewWith = async (...needs: readonly Need[]): Promise<unknown> => {
+    grant([['DESCRIBE', 'CLUSTER'] as const, ...needs].map((need) => ['ALLOW', 'LITERAL', need] as const));
+    return (await app.inject('/balancer')).json();
   };
-  await expect.poll(() => statusWith(), { timeout: 60_000 }).toBe(403);
-  expect(await statusWith(['ALTER_CONFIGS', 'CLUSTER'])).toBe(403);
-  expect(await statusWith(['ALTER_CONFIGS', 'TOPIC'])).toBe(403);
-  expect(await statusWith(['ALTER_CONFIGS', 'CLUSTER'], ['ALTER_CONFIGS', 'TOPIC'])).toBe(200);
+  const wait = { obstacle: 'too-few-brokers', partitionCount: 1 };
+  await expect
+    .poll(() => viewWith(['DESCRIBE', 'TOPIC']), { timeout: 60_000 })
+    .toMatchObject({
+      replicationFactors: [{ topic: 'orders' }],
+      waits: [{ ...wait, partitions: [{ topic: 'orders' }] }],
+    });
+  const hidden = await viewWith();
+  expect(hidden).toMatchObject({ waits: [wait] });
+  expect(JSON.stringify(hidden)).not.toContain('orders');
   await app.close();
 });
 

@@ -3,9 +3,11 @@ import { Kafka, parseBrokers } from '@tidelog/client';
 import { addressText, getOrCreate, silentLogger, type Millis, type World } from '@tidelog/base';
 import type { ConnectionSecurity } from '@tidelog/net';
 import {
+  balancerSource,
   diagnose,
   examineCluster,
   finding,
+  queryBalancer,
   queryBroker,
   redacted,
   type Address,
@@ -57,7 +59,7 @@ export class ClusterHealth {
 
   async #diagnose(): Promise<Diagnosed> {
     const unused = new Set(this.#clients.keys());
-    const examination = await examineCluster(parseBrokers(this.#options.bootstrap), (address) => {
+    const probed = await examineCluster(parseBrokers(this.#options.bootstrap), (address) => {
       unused.delete(addressText(address));
       return queryBroker(this.#clientOf(address).cluster);
     });
@@ -65,6 +67,8 @@ export class ClusterHealth {
       this.#clients.get(address)?.cluster.close();
       this.#clients.delete(address);
     }
+    const source = balancerSource(probed);
+    const examination = { ...probed, balancer: source && (await queryBalancer(this.#clientOf(source).cluster)) };
     if (examination.clusterId !== undefined) return { examination, findings: diagnose(examination) };
     const problem = 'The state of the cluster is unknown, because the console cannot query its own broker.';
     return { examination, findings: [finding('unknown', problem), ...diagnose(examination)] };

@@ -114,10 +114,10 @@ test('a rebalance is previewed and runs until nothing is left to move', async ()
   await kafka.admin.createTopics({ skewed: { assignment } });
   await eventually('/rebalance/plan').toMatchObject({
     partitions: expect.toSatisfy((count) => Number(count) > 0),
-    warnings: [],
+    waits: [],
   });
   expect(await send('POST', '/rebalance', { throttle: 50_000_000 })).toBe(200);
-  await eventually('/rebalance').toMatchObject({ state: 'completed', left: 0 });
+  await eventually('/balancer').toMatchObject({ isRebalanceRequested: false, totals: [], waits: [] });
   await eventually('/rebalance/plan').toMatchObject({ partitions: 0, inProgress: 0 });
 });
 
@@ -125,13 +125,25 @@ test('while a broker is down, transactions are not reported as hanging, and a re
   await hang('unsure');
   await cluster.stop(3);
   await eventually('/transactions').toMatchObject({ open: [{ state: 'Unknown' }], areCoordinatorsAvailable: false });
-  expect(await send('POST', '/rebalance', {})).toBe(400);
+  expect(await send('POST', '/rebalance', {})).toBe(200);
+  await eventually('/balancer').toMatchObject({
+    waits: expect.arrayContaining([expect.objectContaining({ cause: 'rebalance', obstacle: 'broker-unavailable' })]),
+  });
+  expect(await send('DELETE', '/balancer/requests')).toBe(200);
+  await eventually('/balancer').toMatchObject({ isRebalanceRequested: false });
   const partition = { topic: 'unsure', partition: 0 };
   expect(await send('POST', '/hanging-transactions/abort', { ...partition, firstOffset: 0 })).toBe(409);
 
   expect(await send('POST', '/reassignments', { ...partition, replicas: [3] })).toBe(200);
   await eventually('/reassignments').toEqual([
-    { ...partition, replicas: [3], adding: [3], removing: [1], blockedBy: expect.stringContaining('Broker 3 is down') },
+    {
+      ...partition,
+      cause: 'client',
+      replicas: [3],
+      adding: [3],
+      removing: [1],
+      blockedBy: expect.stringContaining('Broker 3 is down'),
+    },
   ]);
   expect(await send('DELETE', '/reassignments/unsure/0')).toBe(200);
   await eventually('/reassignments').toEqual([]);

@@ -3,7 +3,7 @@
  * admin API fails at startup.
  */
 import type { Kafka } from '@tidelog/client';
-import type { Drains, RemoteLogLookup } from '@tidelog/operations';
+import type { RemoteLogLookup } from '@tidelog/operations';
 import type { FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
 import type { ClusterEvent } from '../api/events.ts';
@@ -46,7 +46,6 @@ export interface AdminContext {
   readonly traffic: Traffic;
   readonly state: BrokerState;
   readonly health: ClusterHealth;
-  readonly drains: Drains;
   readonly brokerEvents: BrokerEvents;
   /** Runs a read within the limits on concurrent searches. The signal aborts when the client disconnects. */
   readonly limited: <T>(reply: FastifyReply, read: (signal: AbortSignal) => Promise<T>) => Promise<T>;

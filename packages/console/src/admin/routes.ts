@@ -1,11 +1,10 @@
 /** Registers all routes under `/api`, and the hook that authorizes each request. */
 import { KafkaError, type Admin, type Kafka, type QuorumMember as Member } from '@tidelog/client';
-import { Drains, readDirectories } from '@tidelog/operations';
+import { readDirectories } from '@tidelog/operations';
 import {
   ClusterView,
   ConfigChanges,
   ConfigView,
-  DrainView,
   Finding,
   LogDirectory,
   QuorumView,
@@ -22,6 +21,7 @@ import { topicOfSubject } from '../core/schema-text.ts';
 import { SchemaRegistry, type SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import { SearchLimiter } from '../records/search-limiter.ts';
 import type { BuiltInRegistry } from '../worker/messages.ts';
+import { addBalancerRoutes } from './balancer-routes.ts';
 import { BrokerEvents } from './broker-events.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
@@ -30,7 +30,6 @@ import { addGroupRoutes } from './group-routes.ts';
 import { sendProblem } from './replies.ts';
 import { addQueueRoutes } from './queue-routes.ts';
 import { addReassignmentRoutes } from './reassignment-routes.ts';
-import { addRebalanceRoutes } from './rebalance-routes.ts';
 import { addRecordRoutes } from './record-routes.ts';
 import { describe, type AdminContext } from './route.ts';
 import { addSchemaRoutes } from './schema-routes.ts';
@@ -60,7 +59,6 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const brokerEvents = new BrokerEvents(kafka.cluster);
   const viewerOf: AdminContext['viewerOf'] = (request) =>
     new Viewer({ authorizer, principal: callerOf(request).principal }, request.ip);
-  const drains = new Drains(kafka);
   const limiter = new SearchLimiter();
   const limited: AdminContext['limited'] = ({ request, raw }, read) => {
     const client = new AbortController();
@@ -73,7 +71,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     const viewer = viewerOf(request).context;
     return external ?? (builtInRegistry && new SchemaRegistry((url) => builtInRegistry(url, viewer)));
   };
-  const context = { ...options, traffic, drains, brokerEvents, limited, viewerOf, registryOf };
+  const context = { ...options, traffic, brokerEvents, limited, viewerOf, registryOf };
   app.addHook('onReady', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => traffic.close());
   // Handlers already return values that match the response schemas, so use JSON.stringify instead of Fastify's
@@ -101,7 +99,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addQueueRoutes(app, context);
   addTransactionRoutes(app, context);
   addReassignmentRoutes(app, context);
-  addRebalanceRoutes(app, context);
+  addBalancerRoutes(app, context);
   addSecurityRoutes(app, context);
 }
 
@@ -150,15 +148,6 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
       response: directories,
     }),
     () => readDirectories(admin),
-  );
-  app.get(
-    '/drains',
-    describe({
-      summary: 'Get the progress of broker drains',
-      needs: 'DESCRIBE CLUSTER',
-      response: Type.Array(DrainView),
-    }),
-    () => context.state.brokerChanges().then(({ drained }) => context.drains.read(drained)),
   );
 }
 

@@ -1,8 +1,16 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
 import { KafkaError, routeTo, type Cluster, type RequestTarget } from '@tidelog/client';
 import { addressText } from '@tidelog/base';
-import { allBrokersRequest, DescribeCluster, DescribeNode, ErrorCode, errorName } from '@tidelog/protocol';
-import type { Examination, ExaminedBroker } from './core/examination.ts';
+import {
+  allBrokersRequest,
+  DescribeBalancer,
+  DescribeCluster,
+  DescribeNode,
+  ErrorCode,
+  errorName,
+} from '@tidelog/protocol';
+import type { BalancerView } from '../views/balancer.ts';
+import { hasQuorum, type Examination, type ExaminedBroker } from './core/examination.ts';
 import type { NodeReport } from './core/node-report.ts';
 import { probeResultOf, type Address, type ProbeResult } from './core/probe.ts';
 
@@ -83,6 +91,27 @@ export async function readReport(
   } catch (error) {
     // Apache Kafka does not advertise DescribeNode, so the client has not sent the request.
     if (error instanceof KafkaError && error.code === 'UNSUPPORTED_VERSION') return { noReport: 'unsupported' };
+    throw error;
+  }
+}
+
+/** Returns the address of a broker that has reported contact with the active controller. */
+export function balancerSource({ brokers, reports }: Examination): Address | undefined {
+  const connected = new Set(reports.filter(hasQuorum).map(({ nodeId }) => nodeId));
+  return brokers.find(({ id, probe, isFenced }) => probe.kind === 'ok' && !isFenced && connected.has(id))?.address;
+}
+
+/**
+ * Reads the balancer's state in one attempt, with the same kind of client as {@link queryBroker}. It returns undefined
+ * after any error, because other findings report an unavailable controller or a missing permission.
+ */
+export async function queryBalancer(cluster: Cluster): Promise<BalancerView | undefined> {
+  try {
+    const response = await cluster.requestOnce(routeTo.anyBroker, DescribeBalancer, {});
+    const { errorCode, errorMessage: _message, moves: _moves, ...view } = response;
+    return errorCode === ErrorCode.NONE ? view : undefined;
+  } catch (error) {
+    if (error instanceof KafkaError) return undefined;
     throw error;
   }
 }

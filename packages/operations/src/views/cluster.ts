@@ -49,18 +49,6 @@ const BrokerView = Type.Object({
 });
 export type BrokerView = Shape<typeof BrokerView>;
 
-export const DrainView = Type.Object({
-  nodeId: Type.Integer(),
-  left: count('The number of partitions still on the broker'),
-  moved: count('The number of partitions moved since the console first observed the drain'),
-  inProgress: count('The number of reassignments in progress'),
-  bytes: count('The number of bytes that remain to be replicated'),
-  reasons: Type.Array(Type.String(), {
-    description: 'The reasons why the drain is stalled. Empty while it makes progress',
-  }),
-});
-export type DrainView = Shape<typeof DrainView>;
-
 export const ClusterView = Type.Object({
   clusterId: Type.String(),
   controllerId: Type.Integer({ description: 'The node ID of the active controller, or -1 if none is known' }),

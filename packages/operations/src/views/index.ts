@@ -1,7 +1,7 @@
 /** JSON Schemas and types of the cluster views that the admin API and the CLI return. */
+export { BalancerView, NewRebalance, PlanPreview, type BalancerWait, type BalancerWork } from './balancer.ts';
 export {
   ClusterView,
-  DrainView,
   LogDirectory,
   QuorumView,
   TrafficView,
@@ -32,12 +32,5 @@ export {
   TopicView,
   type PartitionView,
 } from './topics.ts';
-export {
-  NewReassignment,
-  NewRebalance,
-  PlanPreview,
-  ReassignedPartition,
-  ReassignmentView,
-  RebalanceView,
-} from './reassignments.ts';
+export { NewReassignment, ReassignedPartition, ReassignmentView } from './reassignments.ts';
 export { TransactionsView, type OpenTransaction } from './transactions.ts';

@@ -18,7 +18,7 @@ import {
 } from '@tidelog/metadata';
 import {
   checkedSettings,
-  drainedBrokers,
+  cordonedBrokers,
   summarizePartitions,
   type BrokerPeer,
   type MetadataSummary,
@@ -57,9 +57,11 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
     const replicas = partitions.get(0)?.replicas.length ?? 0;
     if (syncs && replicas >= 3 && minIsrOf(topic) === 1) syncingTopicWithLowMinIsr ??= topic;
     let offline = 0;
-    for (const [partition, { leader, isr, addingReplicas }] of partitions) {
+    for (const [partition, { leader, isr, addingReplicas, cause }] of partitions) {
       if (leader < 0) offline++;
-      if (addingReplicas.length === 0) continue;
+      // A move that the operator has paused is not stuck.
+      const isPaused = cause !== undefined && settings['balancer.mode'] === 'paused';
+      if (addingReplicas.length === 0 || isPaused) continue;
       reassignments.push({
         topic,
         partition,
@@ -114,7 +116,7 @@ function lowMinIsrs(
 
 function* emptyBrokers(image: MetadataImage): Stepped<number[]> {
   const empty = new Set(Array.from(image.cluster.aliveBrokers(), ({ id }) => id));
-  for (const id of drainedBrokers(image)) empty.delete(id);
+  for (const id of cordonedBrokers(image)) empty.delete(id);
   const used = new Set<number>();
   let replicaCount = 0;
   for (const { partitions } of image.topics) {

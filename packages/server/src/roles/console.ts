@@ -1,6 +1,6 @@
 import { openAdmin } from '@tidelog/console';
 import { hasRemoteData } from '@tidelog/metadata';
-import { drainedBrokers, type RemoteLog } from '@tidelog/operations';
+import { cordonedBrokers, type RemoteLog } from '@tidelog/operations';
 import type { AuthenticationOptions, AuthorizationContext, UnreadResponses } from '@tidelog/security';
 import { localHostName } from '../local-host-name.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -27,7 +27,7 @@ export function startConsole(
   const host = named ?? bound;
   const isWildcard = ['', '0.0.0.0', '::'].includes(host);
   const listener = config.adminListener && { ...parts.security.http(config.adminListener, 'admin'), killSignal };
-  const drained = (): ReadonlySet<number> => drainedBrokers(parts.loader.image);
+  const drained = (): ReadonlySet<number> => cordonedBrokers(parts.loader.image);
   const remoteLogsOf = (topicId: string): ReadonlyMap<number, RemoteLog> => {
     const logs = new Map<number, RemoteLog>();
     for (const [index, { remote }] of parts.loader.image.topics.getById(topicId)?.partitions ?? []) {

@@ -11,14 +11,14 @@ import { useResource } from '../data/use-resource.ts';
 import { BrokerState } from '../health/broker-state.tsx';
 import { Findings } from '../health/findings.tsx';
 import { useFindings } from '../health/use-findings.ts';
+import { Balancer } from './balancer.tsx';
 import { Directories } from './brokers.tsx';
-import { Drains } from './drains.tsx';
 
 export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
   const cluster = useResource<ClusterView>('/cluster');
   const directories = useResource<LogDirectory[]>('/log-dirs');
   const broker = cluster.data?.brokers.find((one) => String(one.nodeId) === nodeId);
-  const findings = useFindings()?.filter((one) => String(one.nodeId) === nodeId);
+  const findings = useFindings()?.filter((one) => String(one.nodeId) === nodeId && one.cause !== 'drained-broker');
   return (
     <>
       <header class="bar">
@@ -33,7 +33,7 @@ export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
         )}
       </header>
       <Findings findings={findings} />
-      <Drains of={nodeId} />
+      {broker?.isDrained === true && <Balancer />}
       <Loaded resource={directories}>
         {(all) => {
           const own = all.filter((one) => String(one.nodeId) === nodeId);
@@ -45,7 +45,7 @@ export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
           );
         }}
       </Loaded>
-      {broker?.isDrained === false && (
+      {broker !== undefined && (
         <footer>
           <span class="quiet">To move all partitions off this broker:</span>{' '}
           <Command text={`brokers drain ${nodeId}`} />

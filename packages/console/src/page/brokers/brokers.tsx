@@ -1,4 +1,4 @@
-/** The brokers page: drains, the metadata quorum, log directories and the bucket. */
+/** The brokers page: the balancer, the metadata quorum, log directories and the bucket. */
 import type { BrokerView, ClusterView, Finding, LogDirectory, QuorumView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countText } from '../../core/format.ts';
@@ -10,8 +10,8 @@ import { State } from '../components/state.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { Findings } from '../health/findings.tsx';
 import { useFindings, useIsOutdated } from '../health/use-findings.ts';
+import { Balancer } from './balancer.tsx';
 import { BrokerTabs } from './broker-tabs.tsx';
-import { Drains } from './drains.tsx';
 import { Quorum } from './quorum.tsx';
 import { RemoteStorageTable } from './remote-storage.tsx';
 
@@ -23,6 +23,8 @@ export function Brokers(): JSX.Element {
   const directories = useResource<LogDirectory[]>('/log-dirs');
   const { data: cluster, problem } = useResource<ClusterView>('/cluster');
   const findings = useFindings()?.filter(({ nodeId, cause }) => {
+    // The balancer's section shows the drained brokers.
+    if (cause === 'drained-broker') return false;
     return nodeId !== undefined || shownCauses.includes(cause) || cause.startsWith('bucket-');
   });
   const isQuorumLost = useIsOutdated();
@@ -33,7 +35,7 @@ export function Brokers(): JSX.Element {
       </header>
       <BrokerTabs current="state" />
       <Findings findings={findings} />
-      <Drains />
+      <Balancer />
       <section>
         <h2>Metadata quorum</h2>
         {isQuorumLost ? (

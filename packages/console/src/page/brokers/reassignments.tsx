@@ -10,8 +10,9 @@ import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
 import { useResource } from '../data/use-resource.ts';
+import { Balancer } from './balancer.tsx';
 import { BrokerTabs } from './broker-tabs.tsx';
-import { RebalanceProgress, StartRebalance } from './rebalance.tsx';
+import { StartRebalance } from './rebalance.tsx';
 
 const shownRows = 200;
 
@@ -27,7 +28,7 @@ export function Reassignments(): JSX.Element {
         </div>
       </header>
       <BrokerTabs current="reassignments" />
-      <RebalanceProgress />
+      <Balancer />
       <Loaded resource={reassignments}>
         {(data) => (data.length === 0 ? <Empty title="No partition is being reassigned." /> : <Progress all={data} />)}
       </Loaded>
@@ -51,6 +52,7 @@ function Progress({ all }: { all: readonly ReassignmentView[] }): JSX.Element {
         <thead>
           <tr>
             <th>Partition</th>
+            <th>Cause</th>
             <th>Target replicas</th>
             <th>Adding</th>
             <th>Removing</th>
@@ -74,7 +76,7 @@ function Progress({ all }: { all: readonly ReassignmentView[] }): JSX.Element {
 }
 
 function Row({ reassignment }: { reassignment: ReassignmentView }): JSX.Element {
-  const { topic, partition, replicas, adding, removing, bytes, remainingBytes = 0, blockedBy } = reassignment;
+  const { topic, partition, cause, replicas, adding, removing, bytes, remainingBytes = 0, blockedBy } = reassignment;
   const name = `${topic}-${partition}`;
   const list = (ids: readonly number[]): JSX.Element | string => ids.join(', ') || <span class="quiet">none</span>;
   return (
@@ -82,6 +84,7 @@ function Row({ reassignment }: { reassignment: ReassignmentView }): JSX.Element 
       <td class="name">
         <a href={linkTo(['topics', topic, 'partitions'])}>{name}</a>
       </td>
+      <td data-label="Cause">{cause ?? 'unknown'}</td>
       <td data-label="Target">{list(replicas)}</td>
       <td data-label="Adding">{list(adding)}</td>
       <td data-label="Removing">{list(removing)}</td>
@@ -104,6 +107,7 @@ function Row({ reassignment }: { reassignment: ReassignmentView }): JSX.Element 
           change={() => ({ path: pathOf('reassignments', topic, partition), method: 'DELETE' })}
         >
           <p>The partition keeps its original replicas. The data that the added replicas have copied is deleted.</p>
+          <p>The balancer then moves the partition only for a drain, a lost broker or another request.</p>
         </ActionDialog>
       </td>
     </tr>

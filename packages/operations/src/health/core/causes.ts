@@ -199,6 +199,12 @@ export const causes = {
     advice: 'Remove that cause, or run "tidelog reassign cancel" to keep the previous replicas.',
     isSensitive: true,
   },
+  'balancer-blocked': {
+    severity: 'warning',
+    summary: 'The balancer cannot move replicas without an operator',
+    advice: 'Remove the obstacle (docs/operate/balancer.md#waits). The balancer then continues.',
+    isSensitive: true,
+  },
   'under-replicated': {
     severity: 'warning',
     summary: 'Partitions are under-replicated',
@@ -363,10 +369,28 @@ export const causes = {
     advice: 'Run "tidelog doctor" for the setting and the command that removes the default.',
     isSensitive: true,
   },
+  'balancer-paused': {
+    severity: 'info',
+    summary: 'The balancer is paused',
+    advice:
+      'To resume it, run ' +
+      '"tidelog configs alter --entity-type brokers --entity-default --add-config balancer.mode=auto".',
+  },
+  'balancer-active': {
+    severity: 'info',
+    summary: 'The balancer is moving replicas, or is about to',
+    advice: 'No action is needed. "tidelog balancer status" shows the progress.',
+    isSensitive: true,
+  },
+  'drained-broker': {
+    severity: 'info',
+    summary: 'A broker is drained',
+    advice: 'Unregister it, or uncordon it (docs/operate/operations.md#decommissioning-a-broker).',
+  },
   'empty-broker': {
     severity: 'info',
     summary: 'A broker has no replicas',
-    advice: 'Existing partitions do not move to a new broker automatically. Run "tidelog brokers rebalance".',
+    advice: 'To move replicas to it, run "tidelog brokers rebalance".',
   },
   'logged-warning': {
     severity: 'info',

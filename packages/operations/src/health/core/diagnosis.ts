@@ -4,6 +4,7 @@
  */
 import type { BrokerView } from '../../views/cluster.ts';
 import type { Finding } from '../../views/health.ts';
+import { balancerFindings } from './balancer-findings.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { clientFindings } from './client-findings.ts';
 import { bootstrapFindings, unknownStateFindings } from './connection-findings.ts';
@@ -39,6 +40,7 @@ export function diagnose(examination: Examination): Finding[] {
     ...hiddenSettingFindings(examination.reports),
     ...progressFindings(examination, ofNodes),
     ...partitionFindings(examination, ofNodes),
+    ...balancerFindings(examination),
     ...clientFindings(examination),
     ...remoteFindings(examination.reports),
     ...shareFindings(examination.reports),

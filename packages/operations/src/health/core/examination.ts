@@ -1,4 +1,5 @@
 /** Everything that an observer knows about a cluster: the result of probing each address, and the nodes' reports. */
+import type { BalancerView } from '../../views/balancer.ts';
 import type { NodeReport, PartitionSummary } from './node-report.ts';
 import type { Address, ProbeResult } from './probe.ts';
 
@@ -26,6 +27,8 @@ export interface Examination {
   readonly reports: readonly NodeReport[];
   /** The partition states from a Metadata response, which are used if there is no report. */
   readonly partitions?: PartitionSummary | undefined;
+  /** Absent if the active controller has not returned it, and for a node that diagnoses only its own report. */
+  readonly balancer?: BalancerView | undefined;
 }
 
 /** Returns true if the observer has queried the brokers, and false if it is a node that has only its own report. */

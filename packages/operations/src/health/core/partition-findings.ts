@@ -58,11 +58,6 @@ export function partitionFindings(examination: Examination, ofNodes: readonly Fi
     ...report('under-replicated', underReplicated, 'under-replicated'),
     ...(newest === undefined ? [] : reassignmentFindings(newest, examination.reports, ofNodes)),
     ...(newest === undefined ? [] : [...settingFindings(newest, ofNodes), ...redundancyFindings(newest)]),
-    ...(newest?.metadata.emptyBrokers ?? []).map((nodeId) =>
-      finding('empty-broker', `Broker ${nodeId} has no replicas, so it takes no load off the other brokers.`, {
-        nodeId,
-      }),
-    ),
   ];
 }
 

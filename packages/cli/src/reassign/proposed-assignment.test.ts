@@ -1,20 +1,22 @@
 import { expect, test } from 'vitest';
-import { balancedAssignment } from './balanced-assignment.ts';
-import type { Broker } from './placement.ts';
-import type { Assignment } from './reassignment-plan.ts';
+import type { PartitionEntry } from '../support/partitions-file.ts';
+import { proposedAssignment } from './proposed-assignment.ts';
 
 const topic = 'orders';
-const brokers = (...racks: readonly (string | null)[]): Broker[] => racks.map((rack, i) => ({ id: i + 1, rack }));
-const partitions = (count: number, ...replicas: readonly number[]): Assignment[] =>
+const brokers = (...racks: readonly (string | null)[]) => racks.map((rack, i) => ({ id: i + 1, rack }));
+const partitions = (count: number, ...replicas: readonly number[]): PartitionEntry[] =>
   Array.from({ length: count }, (_, partition) => ({ topic, partition, replicas }));
 
-function counts(assignment: readonly Assignment[], pick: (replicas: readonly number[]) => readonly number[]): number[] {
+function counts(
+  assignment: readonly PartitionEntry[],
+  pick: (replicas: readonly number[]) => readonly number[],
+): number[] {
   const all = assignment.flatMap(({ replicas }) => pick(replicas));
   return [...Map.groupBy(all, (id) => id).values()].map((ids) => ids.length);
 }
 
 test('leaders and replicas are spread evenly over the brokers', () => {
-  const proposed = balancedAssignment(partitions(12, 1, 2), brokers(null, null, null, null));
+  const proposed = proposedAssignment(partitions(12, 1, 2), brokers(null, null, null, null));
   expect(counts(proposed, ([leader = 0]) => [leader])).toEqual([3, 3, 3, 3]);
   expect(counts(proposed, (replicas) => replicas)).toEqual([6, 6, 6, 6]);
 });
@@ -22,7 +24,7 @@ test('leaders and replicas are spread evenly over the brokers', () => {
 test('replicas of a partition do not share a rack while another rack is unused', () => {
   const racks = brokers('a', 'a', 'b', 'b');
   const rackOf = (id: number): string | null | undefined => racks.find((broker) => broker.id === id)?.rack;
-  for (const { replicas } of balancedAssignment(partitions(8, 1, 2), racks)) {
+  for (const { replicas } of proposedAssignment(partitions(8, 1, 2), racks)) {
     expect(new Set(replicas.map(rackOf)).size).toBe(2);
   }
 });
@@ -33,11 +35,16 @@ test('an assignment that is already balanced is unchanged', () => {
     { topic, partition: 1, replicas: [3, 1] },
     { topic, partition: 2, replicas: [1, 2] },
   ];
-  expect(balancedAssignment(current, brokers(null, null, null))).toEqual(current);
+  expect(proposedAssignment(current, brokers(null, null, null))).toEqual(current);
 });
 
 test('a replication factor above the number of brokers is rejected', () => {
-  expect(() => balancedAssignment(partitions(1, 1, 2, 3), brokers(null, null))).toThrow(
+  expect(() => proposedAssignment(partitions(1, 1, 2, 3), brokers(null, null))).toThrow(
     'cannot place the 3 replicas of orders-0 on 2 brokers',
   );
+});
+
+test('replicas leave the brokers that are not listed', () => {
+  const proposed = proposedAssignment(partitions(3, 7, 8), brokers(null, null, null));
+  expect(proposed.flatMap(({ replicas }) => replicas).toSorted((a, b) => a - b)).toEqual([1, 1, 2, 2, 3, 3]);
 });

@@ -1,0 +1,58 @@
+/** Admin API routes that describe the balancer, preview and request a rebalance, and cancel the balancer's requests. */
+import type { Cluster } from '@tidelog/client';
+import { alterBalancer, describeBalancer, previewBalancer, type Visibility } from '@tidelog/operations';
+import { BalancerView, NewRebalance, PlanPreview, type BalancerWait } from '@tidelog/operations/views';
+import type { FastifyInstance } from 'fastify';
+import { describe, emptyResponse, type AdminContext } from './route.ts';
+
+export function addBalancerRoutes(app: FastifyInstance, { kafka: { cluster }, viewerOf, limited }: AdminContext): void {
+  app.get(
+    '/balancer',
+    describe({
+      summary: "Get the balancer's requests, remaining work and waits",
+      needs: 'DESCRIBE CLUSTER',
+      response: BalancerView,
+    }),
+    (request) => readBalancer(cluster, viewerOf(request)),
+  );
+  app.get(
+    '/rebalance/plan',
+    describe({ summary: 'Preview a broker rebalance', needs: 'DESCRIBE CLUSTER', response: PlanPreview }),
+    (request, reply) =>
+      limited(reply, async (): Promise<PlanPreview> => {
+        const { moves: _, waits, ...preview } = await previewBalancer(cluster, { rebalance: true });
+        return { ...preview, waits: visibleWaits(waits, viewerOf(request)) };
+      }),
+  );
+  const alterCluster = { needs: 'ALTER CLUSTER', response: emptyResponse } as const;
+  app.post<{ Body: NewRebalance }>(
+    '/rebalance',
+    describe({ ...alterCluster, summary: 'Request a broker rebalance', audit: 'body', body: NewRebalance }),
+    async ({ body: { throttle = 0 } }) => {
+      await alterBalancer(cluster, { rebalance: true, throttle });
+      return {};
+    },
+  );
+  app.delete(
+    '/balancer/requests',
+    describe({ ...alterCluster, summary: 'Cancel all drains, rebalances and replication factor changes' }),
+    async () => {
+      await alterBalancer(cluster, { cancelAll: true });
+      return {};
+    },
+  );
+}
+
+async function readBalancer(cluster: Cluster, viewer: Visibility): Promise<BalancerView> {
+  const { moves: _, replicationFactors, waits, ...view } = await describeBalancer(cluster);
+  return { ...view, replicationFactors: visible(replicationFactors, viewer), waits: visibleWaits(waits, viewer) };
+}
+
+function visible<T extends { readonly topic: string }>(items: readonly T[], viewer: Visibility): T[] {
+  return items.filter(({ topic }) => viewer.canDescribe('TOPIC', topic));
+}
+
+/** The message and the command of a wait name no topic. */
+function visibleWaits(waits: readonly BalancerWait[], viewer: Visibility): BalancerWait[] {
+  return waits.map((wait) => ({ ...wait, partitions: visible(wait.partitions, viewer) }));
+}

@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import type { BalancerView, BalancerWait } from '../../views/balancer.ts';
+import { balancerFindings } from './balancer-findings.ts';
+import { redacted } from './causes.ts';
+
+const idle: BalancerView = {
+  mode: 'auto',
+  throttle: 1000,
+  drainingBrokers: [],
+  drainedBrokers: [],
+  joiningBrokers: [],
+  isRebalanceRequested: false,
+  replicationFactors: [],
+  minInsyncReplicas: 0,
+  isPlanned: true,
+  totals: [],
+  waits: [],
+};
+const settling: BalancerWait = {
+  cause: 'rebalance',
+  obstacle: 'settling',
+  message: 'A broker has just stopped.',
+  command: '',
+  needsOperator: false,
+  partitionCount: 0,
+  partitions: [],
+};
+
+const findingsOf = (wait: Partial<BalancerWait>) =>
+  balancerFindings({
+    bootstrap: [],
+    brokers: [],
+    reports: [],
+    balancer: { ...idle, waits: [{ ...settling, ...wait }] },
+  });
+
+test('the wait of a rebalance for new brokers is not reported', () => {
+  expect(findingsOf({})).toEqual([]);
+});
+
+test("the wait for a lost broker's delay is a note that offers its command", () => {
+  expect(findingsOf({ cause: 'lost-broker', command: 'tidelog brokers drain 3' })).toMatchObject([
+    { severity: 'info', remedy: 'If you do not want to wait, run "tidelog brokers drain 3".' },
+  ]);
+});
+
+test('a wait that needs an operator is a warning, whose partitions are redacted', () => {
+  const partitions = [{ topic: 'orders', partition: 0 }];
+  const findings = findingsOf({ obstacle: 'no-leader', needsOperator: true, partitionCount: 4, partitions });
+  expect(findings).toMatchObject([{ severity: 'warning', problem: expect.stringContaining('orders-0 and 3 more') }]);
+  expect(JSON.stringify(findings.map(redacted))).not.toContain('orders');
+});
+
+test('a replacement that a setting disables is reported, although its obstacle is that of a pause', () => {
+  const wait = { cause: 'lost-broker', obstacle: 'paused', needsOperator: true, command: 'tidelog brokers drain 3' };
+  expect(findingsOf(wait)).toMatchObject([{ severity: 'warning', remedy: 'Run "tidelog brokers drain 3".' }]);
+});
