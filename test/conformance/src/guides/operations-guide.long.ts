@@ -12,6 +12,7 @@ import { Operator, restart, start } from '../support/operator.ts';
 import { startCluster } from '../support/start-cluster.ts';
 
 const operations = 'docs/operate/operations.md';
+const balancer = 'docs/operate/balancer.md';
 const deployment = 'docs/operate/deployment.md';
 const fewPartitions = {
   'offsets.topic.num.partitions': 2,
@@ -71,13 +72,15 @@ test('a single node grows to three, which survive the loss of the original', asy
   expect(await operator.step(operations, 'tidelog storage info -c server.properties')).toContain(clusterId);
   for (const node of cluster.nodes) node.configure(threeNodeSettings(node, cluster.nodes));
   await cluster.startAll();
-  await operator.step(operations, 'tidelog topics alter --all --replication-factor 3');
-  await operator.step(operations, 'tidelog brokers rebalance');
   await operator.follow(operations, 'Growing from one node to three');
-  for (const topic of ['__transaction_state', '__share_group_state', '__schema_registry'])
-    await operator.step(operations, 'tidelog configs alter <topic> --add-config min.insync.replicas=2', {
-      '<topic>': topic,
-    });
+  for (const topic of [
+    'orders',
+    '__consumer_offsets',
+    '__transaction_state',
+    '__share_group_state',
+    '__schema_registry',
+  ])
+    await operator.waitFor(`tidelog configs describe --topic ${topic} --all`, /^min\.insync\.replicas +2 /m);
   await operator.waitFor('tidelog doctor');
 
   await original.signal('SIGKILL');
@@ -112,7 +115,10 @@ test('a three-node cluster is restarted, gains a broker and decommissions it', a
 
   added.configure({ 'process.roles': 'broker', listeners: `PLAINTEXT://${added.bootstrap}` });
   await start(added);
+  await operator.waitFor('tidelog topics describe orders --json', /"replicas": \[[^\]]*\b3\b/);
+  await operator.follow(balancer, 'Pausing the balancer');
   await operator.follow(operations, 'Rebalancing brokers');
+  await operator.follow(balancer, 'Following and canceling moves');
   await operator.follow(operations, 'Reassigning partitions');
   await expect(operator.run('tidelog brokers can-remove 3')).rejects.toThrow(/replicas/);
 
