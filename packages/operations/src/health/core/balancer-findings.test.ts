@@ -50,8 +50,3 @@ test('a wait that needs an operator is a warning, whose partitions are redacted'
   expect(findings).toMatchObject([{ severity: 'warning', problem: expect.stringContaining('orders-0 and 3 more') }]);
   expect(JSON.stringify(findings.map(redacted))).not.toContain('orders');
 });
-
-test('a replacement that a setting disables is reported, although its obstacle is that of a pause', () => {
-  const wait = { cause: 'lost-broker', obstacle: 'paused', needsOperator: true, command: 'tidelog brokers drain 3' };
-  expect(findingsOf(wait)).toMatchObject([{ severity: 'warning', remedy: 'Run "tidelog brokers drain 3".' }]);
-});

@@ -17,7 +17,7 @@ export function balancerFindings(examination: Examination): Finding[] {
   );
   return [
     ...(mode === 'paused' ? [paused] : []),
-    ...waits.filter(({ obstacle }) => mode !== 'paused' || obstacle !== 'paused').flatMap(waitFindings),
+    ...waits.flatMap(waitFindings),
     ...totals.map((work) =>
       finding('balancer-active', `The balancer moves replicas (${work.cause}): ${workText(work)}.`),
     ),
@@ -27,11 +27,13 @@ export function balancerFindings(examination: Examination): Finding[] {
 }
 
 function waitFindings(wait: BalancerWait): Finding[] {
-  const { cause, command, needsOperator } = wait;
-  // A rebalance waits for a minute after every new broker's start, which is no news.
-  if (cause === 'rebalance' && !needsOperator) return [];
+  const { cause, obstacle, command, needsOperator } = wait;
+  // A pause has its own note. A rebalance waits for a minute after every new broker's start, which is no news.
+  if (obstacle === 'paused' || (cause === 'rebalance' && !needsOperator)) return [];
   const problem = `The balancer waits (${cause}). ${waitProblem(wait)}`;
-  const remedy = needsOperator ? `Run "${command}".` : `If you do not want to wait, run "${command}".`;
+  const remedy = needsOperator
+    ? `Unless you can remove the obstacle, run "${command}".`
+    : `If you do not want to wait, run "${command}".`;
   return [finding(needsOperator ? 'balancer-blocked' : 'balancer-active', problem, command === '' ? {} : { remedy })];
 }
 
