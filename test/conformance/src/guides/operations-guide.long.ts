@@ -80,7 +80,7 @@ test('a single node grows to three, which survive the loss of the original', asy
     '__share_group_state',
     '__schema_registry',
   ])
-    await operator.waitFor(`tidelog configs describe --topic ${topic} --all`, /^min\.insync\.replicas +2 /m);
+    await operator.waitFor(`tidelog configs describe --topic ${topic} --all`, /^ *min\.insync\.replicas +2 /m);
   await operator.waitFor('tidelog doctor');
 
   await original.signal('SIGKILL');
@@ -180,7 +180,9 @@ test('a dynamic quorum replaces the disk of a controller, and then retires it', 
   node.spawn();
   const doctor = 'tidelog doctor --json || true';
   await operator.waitFor(doctor, 'has a new disk');
-  await operator.run(must((await operator.run(doctor)).match(/tidelog quorum \w+-controller [^\\]+/g)).join('\n'));
+  // The nodes' reports in the output repeat the finding.
+  const commands = new Set((await operator.run(doctor)).match(/tidelog quorum \w+-controller [^\\]+/g));
+  await operator.run([...commands].join('\n'));
   await operator.waitFor('tidelog quorum describe', new RegExp(`3 +voter .*${directoryId(node)}`));
   await operator.waitForReplicas();
 
