@@ -16,7 +16,7 @@ const quorumOf = (nodes: readonly NodeProcess[]) => ({
   'controller.quorum.voters': nodes.map((node) => `${node.nodeId}@${node.host}:${node.controllerPort}`).join(','),
 });
 
-/** Returns each broker's replicas and leaders of `orders`, or undefined while a partition lacks three in-sync replicas. */
+/** Returns each broker's replicas and leaders of `orders`, or undefined while an ISR is incomplete. */
 async function loadsOf({ admin }: Kafka): Promise<Record<number, { replicas: number; leaders: number }> | undefined> {
   const all = Object.values(await admin.describeTopics(await admin.listTopics({ internal: true })));
   const states = all.flatMap((topic) => topic.partitions);
@@ -40,7 +40,7 @@ function evenOn(...ids: readonly number[]): object {
   return Object.fromEntries(ids.map((id) => [id, { replicas: near(3 * partitions), leaders: near(partitions) }]));
 }
 
-test('a cluster grows from one node to three and six, loses a broker, and shrinks during a controller failover', async () => {
+test('a cluster grows from one node to three and six, loses a broker, and shrinks during a failover', async () => {
   const settings = { 'offsets.topic.num.partitions': 3, 'balancer.max.disk.usage.percent': -1 };
   await using cluster = await ProcessCluster.prepare({ brokers: 6, settings });
   const first = cluster.node(1);

@@ -5,14 +5,13 @@
  *
  * It keeps no plan between rounds, so a controller failover loses only its timers.
  */
-import { isDeepStrictEqual } from 'node:util';
-import { counted, must, type LogEvent, type Millis, type Stepped } from '@tidelog/base';
+import { counted, must, sameList, type LogEvent, type Millis, type Stepped } from '@tidelog/base';
 import { balancerThrottle, type BalancerIntentions } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
 import type { DecisionContext, PeriodicDecision } from '../decision.ts';
-import { activeBrokers, findCauses, namesOf, rebalanceOf, Stability, type Causes } from './causes.ts';
+import { activeBrokers, findCauses, namesOf, rebalanceOf, Stability } from './causes.ts';
 import type { ExplainedWait } from './explanations.ts';
 import { planFulfillment } from './intentions.ts';
 import { cancelMoves } from './moves.ts';
@@ -34,7 +33,7 @@ export class Balancer {
   readonly #rebalanced = new Set<string>();
   #round: { readonly steps: Round; readonly startedAt: Millis } | undefined;
   /** What the last round was planned from, unless that round has changed it. */
-  #planned: { readonly inputs: readonly unknown[]; readonly causes: Causes; readonly at: Millis } | undefined;
+  #planned: { readonly inputs: readonly unknown[]; readonly at: Millis } | undefined;
   #pausedUntil: Millis = -Infinity;
   #report: Report = emptyReport;
   #reportedIntentions: BalancerIntentions | undefined;
@@ -113,12 +112,17 @@ export class Balancer {
       this.#publish(emptyReport, image.balancer);
       return { records: [] };
     }
-    const inputs = [image.cluster, image.balancer, image.configs, index.reassigning.total, index.leaderless.total];
-    if (
-      now < this.#pausedUntil ||
-      this.#hasPlanned({ inputs, causes }, now - replanMs[hasMoves ? 'moving' : 'waiting'])
-    )
-      return { records: [] };
+    const { cluster, balancer, configs } = image;
+    const inputs = [
+      cluster,
+      balancer,
+      configs,
+      index.reassigning.total,
+      index.leaderless.total,
+      namesOf(causes).join(),
+    ];
+    const plannedAt = this.#planned && sameList(inputs, this.#planned.inputs) ? this.#planned.at : -Infinity;
+    if (now < this.#pausedUntil || now - plannedAt < replanMs[hasMoves ? 'moving' : 'waiting']) return { records: [] };
     const reports = sessions.storage.collectSizes(activeBrokers(image), now);
     if (reports === undefined) return { records: [] };
     const steps = runRound(context, {
@@ -129,14 +133,8 @@ export class Balancer {
       onReport: (report) => this.#publish(report, image.balancer),
     });
     this.#round = { steps, startedAt: now };
-    this.#planned = { inputs, causes, at: now };
+    this.#planned = { inputs, at: now };
     return { records: [], unfinished: true };
-  }
-
-  #hasPlanned({ inputs, causes }: { inputs: readonly unknown[]; causes: Causes }, since: Millis): boolean {
-    const planned = this.#planned;
-    if (planned === undefined || planned.at <= since) return false;
-    return inputs.every((input, at) => input === planned.inputs[at]) && isDeepStrictEqual(causes, planned.causes);
   }
 
   #continueRound(context: DecisionContext): PeriodicDecision {

@@ -75,7 +75,7 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
     case 'too-few-brokers':
       return cause === 'lost-broker'
         ? `No other broker can take the replicas of broker ${brokerId}. Start it, or add a broker and then drain it.`
-        : 'Every broker that accepts replicas already has these partitions. Add a broker, or lower the replication factor.';
+        : 'All eligible brokers already have these partitions. Add a broker, or lower the replication factor.';
     case 'racks':
       return (
         `Moving the replicas of broker ${brokerId} would reduce their racks. Start it, or add a broker to its rack. ` +
@@ -83,8 +83,8 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
       );
     case 'broker-unavailable':
       return (
-        `These partitions need broker ${brokerId}, which is offline or demoted. Repair it, or drain it if it will not ` +
-        'return.'
+        `These partitions need broker ${brokerId}, which is offline or demoted. Repair it, or drain it if it will ` +
+        'not return.'
       );
     case 'replica-limit':
       return `Broker ${brokerId} has the maximum number of replicas. Raise its memory or add a broker.`;
@@ -92,8 +92,8 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
       return 'These partitions have no leader to copy from, so they keep their replicas. Start one of their brokers.';
     default:
       return cause === 'disk-usage'
-        ? `A disk of broker ${brokerId} is filling, and no replica on it can move. Other brokers have those partitions ` +
-            'already, are in the wrong rack or lack space, or the assignments are manual. Add disk space or a broker.'
+        ? `A disk of broker ${brokerId} is filling, and no replica on it can move. Other brokers have those ` +
+            'partitions, are in the wrong rack or lack space, or the assignments are manual. Add space or a broker.'
         : `These partitions would fill the disks of broker ${brokerId} beyond balancer.max.disk.usage.percent. Free ` +
             'disk space, add a broker, or raise that limit.';
   }

@@ -1,6 +1,6 @@
 /** Applies AlterBalancer, which stores or cancels intentions. The balancer's next round starts the moves. */
 import { ErrorCode, type AlterBalancer, type ResponseInputOf } from '@tidelog/protocol';
-import { planCordons, storeIntentions, withRequest, type AlterBalancerRequest } from '../balancer/intentions.ts';
+import { planCordons, withRequest, type AlterBalancerRequest } from '../balancer/intentions.ts';
 import { cancelMoves } from '../balancer/moves.ts';
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
 
@@ -15,7 +15,7 @@ export function* decideAlterBalancer(
     return { records: [], response: responseWithoutPlan(intentions.errorCode, intentions.errorMessage) };
   const records = [
     ...planCordons(context, request.drainBrokers),
-    ...storeIntentions(context, intentions),
+    { type: 'balancer', ...intentions } as const,
     // Otherwise the client would cancel these moves itself, which makes their partitions manual.
     ...(request.cancelAll ? cancelMoves(context, intentions).records : []),
   ];
