@@ -8,6 +8,7 @@ export type BalancerIntentions = ContentOf<BalancerRecord>;
 export const noIntentions: BalancerIntentions = {
   drainingBrokers: [],
   joiningBrokers: [],
+  lostBrokers: [],
   isRebalanceRequested: false,
   replicationFactors: [],
   minInsyncReplicas: 0,

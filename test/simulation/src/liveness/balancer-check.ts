@@ -48,9 +48,10 @@ function imagesOf({ upNodes }: SimCluster): MetadataImage[] {
 }
 
 function hasWork(image: MetadataImage): boolean {
-  const { drainingBrokers, joiningBrokers, isRebalanceRequested, replicationFactors } = image.balancer;
+  const { drainingBrokers, lostBrokers, joiningBrokers, isRebalanceRequested, replicationFactors } = image.balancer;
   const hasIntention =
-    isRebalanceRequested || drainingBrokers.length + joiningBrokers.length + replicationFactors.length > 0;
+    isRebalanceRequested ||
+    drainingBrokers.length + lostBrokers.length + joiningBrokers.length + replicationFactors.length > 0;
   return hasIntention || hasMove(image) || image.configs.clusterDefault().has('balancer.mode');
 }
 

@@ -114,6 +114,16 @@ describe('nothing moves', () => {
     expect(harness.replicasOn(1)).toBe(0);
   });
 
+  test('after a long maintenance during which the balancer was paused', () => {
+    const harness = unevenCluster({ 'balancer.mode': 'paused' });
+    harness.kill(1);
+    harness.run(2 * lostAfterSeconds);
+    expect(harness.waits).toEqual(['lost-broker: paused']);
+    harness.start(1);
+    harness.run(5);
+    expect(harness.state.image.balancer).toEqual(noIntentions);
+  });
+
   test('if balancer.mode is paused', () => {
     const harness = cluster(4, { 'balancer.mode': 'paused' });
     harness.request({ drainBrokers: [1], rebalance: true });
@@ -349,6 +359,17 @@ describe('a lost broker', () => {
     harness.run(lostAfterSeconds + 20);
     expect(harness.partition('sole')).toMatchObject({ replicas: [4], leader: -1 });
     expect(harness.balancer.report.waits).toMatchObject([{ obstacle: 'no-leader', partitions: [{ topic: 'sole' }] }]);
+  });
+
+  test('stays lost through a failover, so a new broker gets its replicas at once', () => {
+    const harness = cluster(3);
+    harness.kill(3);
+    harness.run(lostAfterSeconds + 20);
+    expect(harness.waits).toEqual(['lost-broker: too-few-brokers']);
+    harness.failOver();
+    harness.start(4);
+    harness.run(10);
+    expect([harness.replicasOn(3), harness.replicasOn(4)]).toEqual([0, 12]);
   });
 
   test('is not replaced in another rack', () => {

@@ -11,9 +11,9 @@ import { planMoves } from '@tidelog/metadata/planner';
 import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
 import type { DecisionContext, PeriodicDecision } from '../decision.ts';
-import { activeBrokers, findCauses, namesOf, rebalanceOf, Stability } from './causes.ts';
+import { activeBrokers, findCauses, findLostBroker, namesOf, rebalanceOf, Stability, type Causes } from './causes.ts';
 import type { ExplainedWait } from './explanations.ts';
-import { planFulfillment } from './intentions.ts';
+import { planFulfillment, planLoss } from './intentions.ts';
 import { cancelMoves } from './moves.ts';
 import { movesInProgress, planInputOf } from './plan-input.ts';
 import { CopyProgress, emptyReport, loadsOf, reportOf, type Report } from './report.ts';
@@ -84,7 +84,13 @@ export class Balancer {
     const reports = context.sessions.storage.collectSizes(activeBrokers(context.image), context.now);
     if (reports === undefined) return undefined;
     const found = findCauses(context, intentions, this.#stability);
-    const causes = { ...found.causes, ...intentions, rebalance: rebalanceOf(context, intentions) };
+    const { drainingBrokers, replicationFactors } = intentions;
+    const causes = {
+      ...found.causes,
+      drainingBrokers,
+      replicationFactors,
+      rebalance: rebalanceOf(context, intentions),
+    };
     const inputSteps = planInputOf(context, { causes, reports, rebalanced: this.#rebalanced });
     return (function* () {
       const input = yield* inputSteps;
@@ -97,34 +103,36 @@ export class Balancer {
 
   /** Does the work that needs no plan, and starts a round if there is a cause. */
   #check(context: DecisionContext): PeriodicDecision {
-    const { image, index, sessions, now } = context;
+    const { balancer: intentions } = context.image;
     const fulfilled = planFulfillment(context);
     if (fulfilled.length > 0) return { records: fulfilled, unfinished: true };
-    const { records, reasons, hasMoves } = cancelMoves(context, image.balancer);
+    const nodeId = findLostBroker(context, this.#stability);
+    if (nodeId !== undefined) {
+      const message = `broker ${nodeId} has been offline for replace.lost.replicas.after.ms, and counts as lost`;
+      return { records: planLoss(context, nodeId), events: [{ event: 'self-healing', message, nodeId }] };
+    }
+    const { records, reasons, hasMoves } = cancelMoves(context, intentions);
     if (records.length > 0) {
       const message = `the balancer canceled ${counted(records.length, 'move')}, because ${[...reasons].join(' and ')}`;
       return { records, events: [{ event: 'balancer', message }] };
     }
-    const { causes, waits } = findCauses(context, image.balancer, this.#stability);
+    const { causes, waits } = findCauses(context, intentions, this.#stability);
     this.#causeWaits = waits;
-    if (rebalanceOf(context, image.balancer) === undefined) this.#rebalanced.clear();
-    if (namesOf(causes).length === 0 && !hasMoves) {
-      this.#publish(emptyReport, image.balancer);
-      return { records: [] };
-    }
-    const { cluster, balancer, configs } = image;
-    const inputs = [
-      cluster,
-      balancer,
-      configs,
-      index.reassigning.total,
-      index.leaderless.total,
-      namesOf(causes).join(),
-    ];
+    if (rebalanceOf(context, intentions) === undefined) this.#rebalanced.clear();
+    if (namesOf(causes).length === 0 && !hasMoves) this.#publish(emptyReport, intentions);
+    else this.#startRoundIfDue(context, causes, replanMs[hasMoves ? 'moving' : 'waiting']);
+    return { records: [], unfinished: this.#round !== undefined };
+  }
+
+  /** A round is due if its inputs have changed, or after `intervalMs`. It also needs the brokers' log sizes. */
+  #startRoundIfDue(context: DecisionContext, causes: Causes, intervalMs: Millis): void {
+    const { image, index, sessions, now } = context;
+    const counts = [index.reassigning.total, index.leaderless.total];
+    const inputs = [image.cluster, image.balancer, image.configs, namesOf(causes).join(), ...counts];
     const plannedAt = this.#planned && sameList(inputs, this.#planned.inputs) ? this.#planned.at : -Infinity;
-    if (now < this.#pausedUntil || now - plannedAt < replanMs[hasMoves ? 'moving' : 'waiting']) return { records: [] };
+    if (now < this.#pausedUntil || now - plannedAt < intervalMs) return;
     const reports = sessions.storage.collectSizes(activeBrokers(image), now);
-    if (reports === undefined) return { records: [] };
+    if (reports === undefined) return;
     const steps = runRound(context, {
       causes,
       reports,
@@ -134,7 +142,6 @@ export class Balancer {
     });
     this.#round = { steps, startedAt: now };
     this.#planned = { inputs, at: now };
-    return { records: [], unfinished: true };
   }
 
   #continueRound(context: DecisionContext): PeriodicDecision {

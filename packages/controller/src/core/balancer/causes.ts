@@ -101,11 +101,10 @@ export function findCauses(
   const untilRebalance = rebalance === 'requested' ? untilAvailable : untilSettled;
   const rebalances = rebalance !== undefined && proceeds('rebalance', untilRebalance);
   const shedsReplicas = mode !== 'requested' && hasFillingDisk(context) && proceeds('disk-usage', untilSettled);
-  const untilLost = offline.length > 0 ? untilReplacement(context, offline, stability) : undefined;
   // A reboot is not worth a report.
-  const isLost = offline.length > 0 && (untilLost === undefined || needsOperator) && proceeds('lost-broker', untilLost);
+  if (offline.length > 0 && needsOperator) proceeds('lost-broker', untilLost(context, offline, stability));
   const causes: Causes = {
-    lostBrokers: isLost ? offline : [],
+    lostBrokers: lostBrokersOf(context, intentions),
     drainingBrokers: intentions.drainingBrokers,
     replicationFactors: intentions.replicationFactors,
     shedsReplicas,
@@ -114,6 +113,13 @@ export function findCauses(
   if (mode !== 'paused') return { causes, waits };
   for (const cause of namesOf(causes)) proceeds(cause, explain.paused);
   return { causes: noCauses, waits };
+}
+
+/** Returns the broker that has now been offline for long enough to count as lost, if there is one. */
+export function findLostBroker(context: DecisionContext, stability: Stability): number | undefined {
+  const { cluster, balancer } = context.image;
+  const offline = impairedBrokers(context, balancer).filter((id) => !cluster.isActive(id));
+  return offline.length > 0 && untilLost(context, offline, stability) === undefined ? offline[0] : undefined;
 }
 
 export function namesOf(causes: Causes): MoveCause[] {
@@ -143,22 +149,34 @@ export function diskLimits({ settings }: DecisionContext): DiskLimits {
   return diskLimitsOf(settings.current['balancer.max.disk.usage.percent']);
 }
 
+function replacesLostReplicas({ settings: { current } }: DecisionContext): boolean {
+  return current['replace.lost.replicas.after.ms'] >= 0 && current['balancer.mode'] !== 'requested';
+}
+
+function lostBrokersOf(context: DecisionContext, { lostBrokers }: BalancerIntentions): readonly number[] {
+  return replacesLostReplicas(context) ? lostBrokers.filter((id) => context.index.replicasOn(id) > 0) : [];
+}
+
 /** Returns the brokers that are offline or demoted, and have replicas that are meant to stay. */
-function impairedBrokers({ image: { cluster }, index }: DecisionContext, intentions: BalancerIntentions): number[] {
-  const staying = without(index.holders(), intentions.drainingBrokers);
+function impairedBrokers(context: DecisionContext, intentions: BalancerIntentions): number[] {
+  const { cluster } = context.image;
+  const leaving = [...intentions.drainingBrokers, ...lostBrokersOf(context, intentions)];
+  const staying = without(context.index.holders(), leaving);
   return staying.filter((id) => !cluster.isActive(id) || cluster.isDemoted(id)).sort((a, b) => a - b);
 }
 
-/** Explains why the replicas of the offline brokers are not replaced now. */
-function untilReplacement(
-  { settings, now }: DecisionContext,
+/** Explains why the offline brokers do not count as lost. */
+function untilLost(
+  context: DecisionContext,
   offline: readonly number[],
   stability: Stability,
 ): explain.Explanation | undefined {
+  const { settings, now } = context;
   const delayMs = settings.current['replace.lost.replicas.after.ms'];
-  if (delayMs < 0 || settings.current['balancer.mode'] === 'requested') return explain.replacementDisabled(offline);
+  if (!replacesLostReplicas(context)) return explain.replacementDisabled(offline);
   if (offline.length > 1) return explain.severalOffline(offline);
-  if (stability.stableMs(now) >= delayMs) return undefined;
+  const isPaused = settings.current['balancer.mode'] === 'paused';
+  if (stability.stableMs(now) >= delayMs) return isPaused ? explain.paused : undefined;
   // Other brokers can restart the delay again and again.
   return { ...explain.replacementDelay(offline, delayMs), needsOperator: stability.impairedMs(now) > 2 * delayMs };
 }

@@ -64,9 +64,7 @@ export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
 
 /** Explains an obstacle of single partitions, or of a volume that cannot shed replicas. */
 export function blocked(cause: MoveCause, { obstacle, brokerId = -1 }: Blocked): Explanation {
-  // A new broker restarts the delay for a lost broker, but a drain does not wait.
-  const isIrreplaceable = cause === 'lost-broker' && (obstacle === 'too-few-brokers' || obstacle === 'racks');
-  const command = isIrreplaceable || obstacle === 'broker-unavailable' ? drain([brokerId]) : '';
+  const command = obstacle === 'racks' || obstacle === 'broker-unavailable' ? drain([brokerId]) : '';
   return { obstacle, needsOperator: true, command, message: messageOf(cause, obstacle, brokerId) };
 }
 
@@ -74,7 +72,7 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
   switch (obstacle) {
     case 'too-few-brokers':
       return cause === 'lost-broker'
-        ? `No other broker can take the replicas of broker ${brokerId}. Start it, or add a broker and then drain it.`
+        ? `No other broker can take the replicas of broker ${brokerId}. Start it, or add a broker.`
         : 'All eligible brokers already have these partitions. Add a broker, or lower the replication factor.';
     case 'racks':
       return (

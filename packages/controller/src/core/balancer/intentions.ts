@@ -1,23 +1,27 @@
-/** Adds intentions for requests and joining brokers, and deletes them when they are fulfilled. */
+/** Adds intentions for requests and for joining and lost brokers, and deletes them when they are fulfilled. */
 import { schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped, type Uuid } from '@tidelog/base';
 import { ConfigResourceType } from '@tidelog/config';
 import { noIntentions, type BalancerIntentions, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
 import { ErrorCode, type AlterBalancer, type Rejection, type RequestOf } from '@tidelog/protocol';
 import { cordonedKey, hasCordonConfig, isBrokerCordoned } from '../cordoned-directories.ts';
 import type { DecisionContext } from '../decision.ts';
+import { without } from '../lists.ts';
 import { rejection, type MaybeRejection } from '../rejection.ts';
 import { checkReplicationPolicy } from '../topic-policy.ts';
 import { minInSyncReplicas, minInSyncReplicasKey } from '../topic-settings.ts';
 
 export type AlterBalancerRequest = RequestOf<typeof AlterBalancer>;
 
-/** Returns the record that gives the brokers their share of the replicas once they are active. */
-export function planJoin(context: DecisionContext, brokerIds: readonly number[]): MetadataRecord[] {
+/** Returns the record that gives the broker its share of the replicas once it is active. */
+export function planJoin(context: DecisionContext, brokerId: number): MetadataRecord[] {
   const { image, index, settings } = context;
   if (index.partitionCount === 0 || settings.current['balancer.mode'] === 'requested') return [];
-  const joiningBrokers = union(image.balancer.joiningBrokers, brokerIds);
-  if (joiningBrokers.length === image.balancer.joiningBrokers.length) return [];
-  return [{ type: 'balancer', ...image.balancer, joiningBrokers }];
+  return [{ type: 'balancer', ...image.balancer, joiningBrokers: union(image.balancer.joiningBrokers, [brokerId]) }];
+}
+
+/** Returns the record that starts the replacement of a broker's replicas. */
+export function planLoss({ image: { balancer } }: DecisionContext, brokerId: number): MetadataRecord[] {
+  return [{ type: 'balancer', ...balancer, lostBrokers: union(balancer.lostBrokers, [brokerId]) }];
 }
 
 /** Returns the intentions with those of the request. */
@@ -36,7 +40,7 @@ export function* withRequest(
       `Broker ${unknown} is unknown. Registered brokers: ${registered}.`,
     );
   }
-  const before = request.cancelAll ? canceled(context) : image.balancer;
+  const before = request.cancelAll ? canceled(image.balancer) : image.balancer;
   const factors = new Map(before.replicationFactors.map(({ topicId, replicas }) => [topicId, replicas]));
   const failure = growTo > 0 ? checkBrokerCount(context, growTo) : undefined;
   if (failure !== undefined) return failure;
@@ -82,8 +86,13 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
   const { cluster, topics, balancer: before } = image;
   const { isRebalanced = false, resizedTopics } = fulfilled;
   const drainingBrokers = before.drainingBrokers.filter((id) => index.replicasOn(id) > 0 && hasCordonConfig(image, id));
-  const joiningBrokers = before.joiningBrokers.filter(
-    (id) => cluster.broker(id) !== undefined && !(isRebalanced && cluster.isActive(id)),
+  const isRegistered = (id: number): boolean => cluster.broker(id) !== undefined;
+  const returned = before.lostBrokers.filter((id) => cluster.isActive(id));
+  const lostBrokers = without(before.lostBrokers, returned).filter(
+    (id) => isRegistered(id) || index.replicasOn(id) > 0,
+  );
+  const stillJoining = before.joiningBrokers.filter(
+    (id) => isRegistered(id) && !(isRebalanced && cluster.isActive(id)),
   );
   const isRebalanceRequested = before.isRebalanceRequested && !isRebalanced;
   const replicationFactors = before.replicationFactors.filter(
@@ -94,21 +103,24 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
   const after = {
     ...before,
     drainingBrokers,
-    joiningBrokers,
+    lostBrokers,
+    // A lost broker that has returned gets its share again.
+    joiningBrokers: union(stillJoining, returned),
     isRebalanceRequested,
     replicationFactors,
     minInsyncReplicas: isResizing ? before.minInsyncReplicas : 0,
     throttle: hasRequest ? before.throttle : 0,
   };
-  if (countOf(after) === countOf(before)) return [];
+  if (returned.length === 0 && countOf(after) === countOf(before)) return [];
   const minimums = isResizing ? [] : planMinInsyncReplicas(context, before.minInsyncReplicas);
   return [...minimums, { type: 'balancer', ...after }];
 }
 
 function countOf(intentions: BalancerIntentions): number {
-  const { drainingBrokers, joiningBrokers, replicationFactors } = intentions;
+  const { drainingBrokers, lostBrokers, joiningBrokers, replicationFactors } = intentions;
   const single = [intentions.isRebalanceRequested, intentions.minInsyncReplicas > 0, intentions.throttle > 0];
-  return drainingBrokers.length + joiningBrokers.length + replicationFactors.length + single.filter(Boolean).length;
+  const lists = [drainingBrokers, lostBrokers, joiningBrokers, replicationFactors, single.filter(Boolean)];
+  return lists.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Raises the cluster's default, and the overrides that internal topics got at their creation. */
@@ -123,10 +135,9 @@ function planMinInsyncReplicas(context: DecisionContext, minimum: number): Metad
   return isTooLow('') ? [config(ConfigResourceType.BROKER, '', entry), ...overrides] : overrides;
 }
 
-/** A broker that is offline still gets its share when it returns. */
-function canceled({ image: { balancer, cluster } }: DecisionContext): BalancerIntentions {
-  const joiningBrokers = balancer.joiningBrokers.filter((id) => !cluster.isActive(id));
-  return { ...noIntentions, joiningBrokers, cancellations: balancer.cancellations + 1 };
+/** A loss is no request, so it cannot be canceled. */
+function canceled({ lostBrokers, cancellations }: BalancerIntentions): BalancerIntentions {
+  return { ...noIntentions, lostBrokers, cancellations: cancellations + 1 };
 }
 
 function checkReplicationFactor(context: DecisionContext, topic: TopicImage, replicas: number): MaybeRejection {

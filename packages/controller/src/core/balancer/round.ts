@@ -5,9 +5,8 @@ import { planMoves } from '@tidelog/metadata/planner';
 import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
 import { filterEach, without } from '../lists.ts';
 import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
-import type { Causes } from './causes.ts';
 import { paused } from './explanations.ts';
-import { planFulfillment, planJoin } from './intentions.ts';
+import { planFulfillment } from './intentions.ts';
 import { changesBrokers, CopyWindows, startMove, type PlannedMove } from './moves.ts';
 import {
   movesInProgress,
@@ -86,20 +85,13 @@ function* execute(first: DecisionContext, options: RoundOptions, planning: Stepp
   const { starting, reordering, resizedTopics } = step.value;
 
   let context = yield nothing;
-  // A broker that loses replicas must get its share again if it returns. The next round then starts the moves.
-  const replaced = starting.some(({ cause }) => cause === 'lost-broker') ? causes.lostBrokers : [];
-  const join = planJoin(
-    context,
-    replaced.filter((id) => cluster.broker(id) !== undefined),
-  );
-  if (join.length > 0 && !isOutdated(context)) return { records: join };
-
   const moves = reordering ?? starting;
   for (let at = 0; at < moves.length && !isOutdated(context); at += changesPerBatch) {
     const { records, started } = startMoves(context, moves.slice(at, at + changesPerBatch));
-    for (const { partition } of causes.rebalance === undefined ? [] : started.filter(changesBrokers))
-      rebalanced.add(partitionKey(partition.topicId, partition.partition));
-    context = yield { records, events: startEvents(started, causes) };
+    if (causes.rebalance !== undefined) {
+      for (const { partition } of started) rebalanced.add(partitionKey(partition.topicId, partition.partition));
+    }
+    context = yield { records, events: startEvents(started) };
   }
   if (isOutdated(context)) return nothing;
   if (reordering === undefined) return { records: planFulfillment(context, { resizedTopics }) };
@@ -157,17 +149,9 @@ function startMoves(
 }
 
 /** Each move also has its own `replicas-changed` event. */
-function startEvents(started: readonly PlannedMove[], { lostBrokers }: Causes): LogEvent[] {
-  return Array.from(
-    Map.groupBy(started, ({ cause }) => cause),
-    ([cause, moves]): LogEvent => {
-      const partitions = counted(moves.length, 'partition');
-      if (cause !== 'lost-broker')
-        return { event: 'balancer', message: `the balancer reassigns ${partitions} (${cause})` };
-      const message =
-        `broker ${lostBrokers.join()} has been offline for longer than replace.lost.replicas.after.ms; reassigning ` +
-        `${partitions} to other brokers`;
-      return { event: 'self-healing', message, nodeId: lostBrokers[0] };
-    },
-  );
+function startEvents(started: readonly PlannedMove[]): LogEvent[] {
+  const byCause = Map.groupBy(started, ({ cause }) => cause);
+  return Array.from(byCause, ([cause, moves]) => {
+    return { event: 'balancer', message: `the balancer reassigns ${counted(moves.length, 'partition')} (${cause})` };
+  });
 }
