@@ -64,8 +64,6 @@ export interface Demand {
   readonly maxRackMates: number;
   /** If true, the replica fills a volume only up to `DiskLimits.fill`. */
   readonly isOptional: boolean;
-  /** The replica to replace. Its volume may be above `fill`, because a move within a volume does not fill it. */
-  readonly from?: DraftReplica;
 }
 
 /** Partitions that are much smaller than this count only by their number. */
@@ -100,6 +98,10 @@ export class Draft<P extends PlanPartition = PlanPartition> {
     this.#byId = new Map(this.brokers.map((broker) => [broker.id, broker]));
     this.#maxReplicas = maxReplicasPerBroker;
     this.#sharers = Math.max(1, this.brokers.filter(isCandidate).length);
+  }
+
+  get replicasPerBroker(): number {
+    return this.#replicas / this.#sharers;
   }
 
   get bytesPerBroker(): number {
@@ -173,7 +175,7 @@ export class Draft<P extends PlanPartition = PlanPartition> {
   /** Returns the cost of a replica that is not inserted. Its broker's replicas and bytes count by their share. */
   costOf(partition: DraftPartition, { broker, directory, isNew }: DraftReplica): number {
     const { input, topic, replicas } = partition;
-    const replicasPerBroker = this.#replicas / this.#sharers;
+    const { replicasPerBroker } = this;
     const averageBytes = Math.max(smallBytes, this.#bytes / this.#replicas);
     const size = input.bytes / averageBytes;
     // A large partition evens out the bytes, and a small one the number of replicas.
@@ -181,7 +183,7 @@ export class Draft<P extends PlanPartition = PlanPartition> {
     const topicLoad = must(topic.replicasOn[broker.index]) / Math.max(4, topic.replicas / this.#sharers);
     let shared = 0;
     for (const other of replicas) shared += must(broker.shared[other.broker.index]) / replicasPerBroker;
-    const isAboveFill = isNew && directory !== undefined && usageWith(directory.volume, input.bytes) > this.limits.fill;
+    const isAboveFill = isNew && this.#exceedsFill(partition, directory);
     const preference = weights.topic * topicLoad + weights.sharedPartitions * shared + (isNew ? weights.copy : 0);
     const penalty = weights.rackMate * rackMatesOf(partition, broker) + (isAboveFill ? weights.aboveFill : 0);
     return load + (1 + size) * (preference + penalty);
@@ -191,12 +193,12 @@ export class Draft<P extends PlanPartition = PlanPartition> {
   replicaOn(broker: DraftBroker, partition: DraftPartition, demand: Demand): DraftReplica | undefined {
     if (broker.state !== 'available' || !isSuitable(partition, broker, demand)) return undefined;
     const original = partition.original.find((replica) => replica.broker === broker);
-    if (original !== undefined) return this.#mayFill(original.directory, partition, demand) ? original : undefined;
+    if (original !== undefined) return this.#mayFill(partition, original, demand) ? original : undefined;
     if (broker.replicas >= this.#maxReplicas) return undefined;
     const { bytes } = partition.input;
     let best: DraftDirectory | undefined;
     for (const directory of broker.directories) {
-      const fits = this.admits(directory, bytes) && this.#mayFill(directory, partition, demand);
+      const fits = this.admits(directory, bytes) && this.#mayFill(partition, { broker, directory }, demand);
       if (directory.isCordoned || !fits) continue;
       if (best === undefined || this.#rankOf(directory, bytes) < this.#rankOf(best, bytes)) best = directory;
     }
@@ -216,9 +218,18 @@ export class Draft<P extends PlanPartition = PlanPartition> {
     return usage > this.limits.fill ? usage * 2 ** 31 : replicas;
   }
 
-  #mayFill(directory: DraftDirectory | undefined, { input }: DraftPartition, { isOptional, from }: Demand): boolean {
-    if (!isOptional || directory === undefined || directory.volume === from?.directory?.volume) return true;
-    return usageWith(directory.volume, input.bytes) <= this.limits.fill;
+  /** A replica that gives the partition another rack is worth more than the space above `fill`. */
+  #mayFill(partition: DraftPartition, { broker, directory }: Omit<DraftReplica, 'isNew'>, demand: Demand): boolean {
+    if (!demand.isOptional || rackMatesOf(partition, broker) < demand.maxRackMates) return true;
+    return !this.#exceedsFill(partition, directory);
+  }
+
+  /** A replica that stays within a volume does not fill it, unless that volume must get emptier. */
+  #exceedsFill({ input, original, replicas }: DraftPartition, directory: DraftDirectory | undefined): boolean {
+    if (directory === undefined || usageWith(directory.volume, input.bytes) <= this.limits.fill) return false;
+    const { volume } = directory;
+    const leavesVolume = original.some((one) => one.directory?.volume === volume && !replicas.includes(one));
+    return volume.isShedding === true || !leavesVolume;
   }
 
   #count({ input, topic, replicas }: DraftPartition, { broker, directory }: DraftReplica, change: 1 | -1): void {

@@ -10,7 +10,7 @@ import {
   type DraftReplica,
   type DraftVolume,
 } from './draft.ts';
-import type { Move, Plan, PlanInput, PlanPartition, Wait } from './plan.ts';
+import type { DiskLimits, Move, Plan, PlanInput, PlanPartition, Volume, Wait } from './plan.ts';
 import { orderReplicas } from './replica-order.ts';
 
 /** Later passes over the replicas change very little. */
@@ -50,6 +50,7 @@ class Planner<P extends PlanPartition> {
     }
     if (this.#input.shedsReplicas === true) yield* this.#shed();
     yield* this.#evenOut();
+    if (this.#input.rebalance !== undefined) yield* this.#checkRebalance();
     yield* orderReplicas(this.#draft.brokers, this.#partitions, (partition) => this.#mayReorder(partition));
     return { moves: yield* this.#moves(), waits: this.#waits };
   }
@@ -93,8 +94,10 @@ class Planner<P extends PlanPartition> {
     const onVolume = new Map<DraftVolume, Position<P>[]>();
     for (const partition of this.#partitions) {
       for (const [position, { directory }] of partition.replicas.entries()) {
-        if (directory === undefined || usageWith(directory.volume, 0) <= shed) continue;
-        getOrCreate(onVolume, directory.volume, () => []).push({ partition, position });
+        if (directory === undefined) continue;
+        const { volume } = directory;
+        volume.isShedding ||= usageWith(volume, 0) > shed;
+        if (volume.isShedding) getOrCreate(onVolume, volume, () => []).push({ partition, position });
       }
       yield;
     }
@@ -115,10 +118,15 @@ class Planner<P extends PlanPartition> {
 
   #moveOffVolume({ partition, position }: Position<P>): void {
     const current = this.#draft.remove(partition, position);
-    const maxRackMates = rackMatesOf(partition, current.broker);
-    const target = this.#draft.cheapestReplica(partition, { maxRackMates, isOptional: true });
-    this.#draft.insert(partition, position, target ?? current);
-    if (target !== undefined) partition.cause ??= 'disk-usage';
+    const target = this.#draft.cheapestReplica(partition, demandToReplace(partition, current));
+    // For another rack, a replica could stay on the volume, or fill another one.
+    const volume = target?.directory?.volume;
+    const fits =
+      target !== undefined &&
+      volume !== undefined &&
+      usageWith(volume, partition.input.bytes) <= this.#draft.limits.fill;
+    this.#draft.insert(partition, position, fits ? target : current);
+    if (fits) partition.cause ??= 'disk-usage';
   }
 
   /**
@@ -196,6 +204,41 @@ class Planner<P extends PlanPartition> {
     return isBetter;
   }
 
+  /**
+   * Reports what a lack of disk space keeps a rebalance from doing. A broker that has some replicas and is then full is
+   * no reason to wait, because disks can differ in size.
+   */
+  *#checkRebalance(): Stepped<void> {
+    const draft = this.#draft;
+    const cause = 'rebalance';
+    let isStill = true;
+    for (const partition of this.#partitions) {
+      if (partition.input.isReassigning === true || partition.replicas.some(({ isNew }) => isNew)) isStill = false;
+      else if (this.#mayRebalance(partition.input)) this.#checkRacks(partition);
+      yield;
+    }
+    for (const { id: brokerId, state, replicas, directories } of draft.brokers) {
+      const volumes = directories.map(({ volume }) => volume);
+      const isFull = volumes.every((volume) => usageWith(volume, 0) > draft.limits.fill);
+      const isLeftEmpty = state === 'available' && replicas === 0 && draft.replicasPerBroker >= 1;
+      if (isFull && isLeftEmpty) this.#waits.push({ cause, obstacle: 'disk-space', brokerId });
+      else if (isStill && volumes.some((volume) => isFreeingSpace(volume, draft.limits)))
+        this.#waits.push({ cause, obstacle: 'settling', brokerId });
+    }
+  }
+
+  #checkRacks(partition: DraftPartition<P>): void {
+    for (const [position, { broker }] of partition.original.entries()) {
+      if (broker.state !== 'available' || partition.replicas[position]?.broker !== broker) continue;
+      const rackMates = rackMatesOf(partition, broker);
+      if (rackMates === 0 || this.#fewestRackMates(partition) >= rackMates) continue;
+      const blocked = this.#draft.obstacleOf(partition, { maxRackMates: rackMates - 1, isOptional: false });
+      if (blocked.obstacle === 'disk-space')
+        this.#waits.push({ cause: 'rebalance', partition: partition.input, ...blocked });
+      return;
+    }
+  }
+
   #mayRebalance(partition: P): boolean {
     return this.#isInRebalance(partition) && partition.isRebalanced !== true;
   }
@@ -254,7 +297,12 @@ function replicaAt({ partition, position }: Position<PlanPartition>): DraftRepli
 }
 
 function demandToReplace(partition: DraftPartition, replica: DraftReplica): Demand {
-  return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true, from: replica };
+  return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true };
+}
+
+/** Returns true if deleted logs take space that more moves might need. */
+function isFreeingSpace({ usedBytes, peakBytes, totalBytes }: Volume, { fill }: DiskLimits): boolean {
+  return peakBytes > usedBytes && peakBytes / totalBytes > fill;
 }
 
 function isMovable({ leader, isReassigning }: PlanPartition): boolean {

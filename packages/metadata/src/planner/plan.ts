@@ -9,6 +9,8 @@ export interface Volume {
   readonly usedBytes: number;
   /** The usage if the reassignments in progress complete before anything is removed. */
   readonly peakBytes: number;
+  /** True if an earlier plan has begun to move replicas off the volume. That continues down to `DiskLimits.fill`. */
+  readonly isShedding?: boolean;
 }
 
 export interface PlanDirectory {
@@ -103,7 +105,7 @@ export interface Blocked {
 
 export interface Wait<P> extends Blocked {
   readonly cause: MoveCause;
-  /** Absent if a volume cannot shed enough replicas. */
+  /** Absent if the wait is about a whole broker. */
   readonly partition?: P;
 }
 

@@ -256,6 +256,19 @@ describe('a drain', () => {
     expect(harness.partition('u').replicas).not.toContain(5);
   });
 
+  test('of a new replica that is in sync leaves no extra replica after a cancellation', () => {
+    const harness = cluster(6);
+    harness.addTopic('u', [mebibyte], { assignments: [[1, 2, 3]] });
+    const { id: topicId } = must(harness.state.image.topics.get('u'));
+    const move = { replicas: [1, 4, 5, 2, 3], addingReplicas: [4, 5], removingReplicas: [2, 3], isr: [1, 2, 3, 4] };
+    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, ...move }]);
+    harness.request({ drainBrokers: [4] });
+    harness.bytesPerSecond = 0;
+    harness.run(10);
+    harness.request({ cancelAll: true });
+    expect(sorted(harness.partition('u').replicas)).toEqual([1, 2, 3]);
+  });
+
   test("reports a client's reassignment that it has to wait for", () => {
     const harness = cluster(5);
     harness.addTopic('u', [mebibyte], { assignments: [[4]] });
@@ -423,6 +436,49 @@ describe('disk space', () => {
     const { harness, percents } = withDisks([0, 0], count);
     harness.settle();
     expect(percents()).toEqual(expected);
+  });
+
+  test('a disk goes down to 80 percent, although each round moves only a part of that', () => {
+    const harness = new BalancerHarness();
+    const disk = volume('filling', 2 ** 40);
+    harness.start(1, { volumes: [disk] });
+    harness.start(2);
+    setCordon(harness, 2, '*');
+    harness.addTopic('t', equalSizes(110, 2 ** 33), { replicationFactor: 1 });
+    setCordon(harness, 2, null);
+    harness.settle();
+    expect(harness.replicasOn(1)).toBe(102);
+  });
+
+  test('a broker that joins with a full disk is reported, and gets its share when it has space', () => {
+    const { harness } = withDisks([0], 10);
+    const disk = volume('full', diskBytes, 81 * mebibyte);
+    harness.start(2, { volumes: [disk] });
+    harness.settle();
+    expect(harness.waits).toEqual(['rebalance: disk-space']);
+    disk.foreignBytes = 0;
+    harness.settle();
+    expect(harness.replicasOn(2)).toBe(5);
+  });
+
+  test('a broker that joins on the same disk gets its share, as fast as deleted logs free the space', () => {
+    const { harness, disks } = withDisks([60], 24);
+    harness.start(2, { volumes: disks });
+    harness.settle();
+    expect([harness.replicasOn(2), harness.highestUsage]).toEqual([12, 0.89]);
+  });
+
+  test.each([
+    [81, 0, []],
+    [89, 1, ['rebalance: disk-space']],
+  ])('new racks are worth filling a disk at %i percent, up to the limit', (percent, crowded, waits) => {
+    const harness = new BalancerHarness();
+    for (const id of [1, 2]) harness.start(id, { rack: 'a' });
+    harness.addTopic('t', equalSizes(1), { replicationFactor: 2 });
+    harness.start(3, { rack: 'b', volumes: [volume('b', diskBytes, percent * mebibyte)] });
+    harness.settle();
+    expect(1 - harness.replicasOn(3)).toBe(crowded);
+    expect(harness.waits).toEqual(waits);
   });
 
   test('a filling disk fills another one only to 80 percent, and reports the rest', () => {

@@ -5,13 +5,22 @@
  *
  * It keeps no plan between rounds, so a controller failover loses only its timers.
  */
-import { counted, must, sameList, type LogEvent, type Millis, type Stepped } from '@tidelog/base';
+import { counted, must, sameList, type LogEvent, type Millis, type Stepped, type Uuid } from '@tidelog/base';
 import { balancerThrottle, type BalancerIntentions } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
 import type { DecisionContext, PeriodicDecision } from '../decision.ts';
-import { activeBrokers, findCauses, findLostBroker, namesOf, rebalanceOf, Stability, type Causes } from './causes.ts';
+import {
+  activeBrokers,
+  findCauses,
+  findLostBroker,
+  namesOf,
+  rebalanceOf,
+  Stability,
+  type Causes,
+  type History,
+} from './causes.ts';
 import type { ExplainedWait } from './explanations.ts';
 import { planFulfillment, planLoss } from './intentions.ts';
 import { cancelMoves } from './moves.ts';
@@ -31,6 +40,8 @@ export class Balancer {
   readonly #progress = new CopyProgress();
   /** The partitions that the current rebalance has moved. */
   readonly #rebalanced = new Set<string>();
+  /** The log directories that are on their way from the `shed` limit down to `fill`. */
+  readonly #shedding = new Set<Uuid>();
   #round: { readonly steps: Round; readonly startedAt: Millis } | undefined;
   /** What the last round was planned from, unless that round has changed it. */
   #planned: { readonly inputs: readonly unknown[]; readonly at: Millis } | undefined;
@@ -83,7 +94,7 @@ export class Balancer {
   preview(context: DecisionContext, intentions: BalancerIntentions): Stepped<Preview> | undefined {
     const reports = context.sessions.storage.collectSizes(activeBrokers(context.image), context.now);
     if (reports === undefined) return undefined;
-    const found = findCauses(context, intentions, this.#stability);
+    const found = findCauses(context, intentions, this.#history);
     const { drainingBrokers, replicationFactors } = intentions;
     const causes = {
       ...found.causes,
@@ -91,7 +102,12 @@ export class Balancer {
       replicationFactors,
       rebalance: rebalanceOf(context, intentions),
     };
-    const inputSteps = planInputOf(context, { causes, reports, rebalanced: this.#rebalanced });
+    const inputSteps = planInputOf(context, {
+      causes,
+      reports,
+      rebalanced: this.#rebalanced,
+      shedding: this.#shedding,
+    });
     return (function* () {
       const input = yield* inputSteps;
       const plan = yield* planMoves(input);
@@ -99,6 +115,10 @@ export class Balancer {
       const brokers = yield* loadsOf(input, plan);
       return { errorCode: ErrorCode.NONE, ...report, waits: [...found.waits, ...report.waits], brokers };
     })();
+  }
+
+  get #history(): History {
+    return { stability: this.#stability, isShedding: this.#shedding.size > 0 };
   }
 
   /** Does the work that needs no plan, and starts a round if there is a cause. */
@@ -116,7 +136,7 @@ export class Balancer {
       const message = `the balancer canceled ${counted(records.length, 'move')}, because ${[...reasons].join(' and ')}`;
       return { records, events: [{ event: 'balancer', message }] };
     }
-    const { causes, waits } = findCauses(context, intentions, this.#stability);
+    const { causes, waits } = findCauses(context, intentions, this.#history);
     this.#causeWaits = waits;
     if (rebalanceOf(context, intentions) === undefined) this.#rebalanced.clear();
     if (namesOf(causes).length === 0 && !hasMoves) this.#publish(emptyReport, intentions);
@@ -137,6 +157,7 @@ export class Balancer {
       causes,
       reports,
       rebalanced: this.#rebalanced,
+      shedding: this.#shedding,
       progress: this.#progress,
       onReport: (report) => this.#publish(report, image.balancer),
     });

@@ -78,10 +78,17 @@ const noCauses: Causes = {
   rebalance: undefined,
 };
 
+/** What the active controller remembers. */
+export interface History {
+  readonly stability: Stability;
+  /** True if the last plan moved replicas off a filling disk. */
+  readonly isShedding: boolean;
+}
+
 export function findCauses(
   context: DecisionContext,
   intentions: BalancerIntentions,
-  stability: Stability,
+  { stability, isShedding }: History,
 ): FoundCauses {
   const waits: explain.ExplainedWait[] = [];
   /** Returns true if nothing holds the cause up. */
@@ -100,7 +107,8 @@ export function findCauses(
   const rebalance = rebalanceOf(context, intentions);
   const untilRebalance = rebalance === 'requested' ? untilAvailable : untilSettled;
   const rebalances = rebalance !== undefined && proceeds('rebalance', untilRebalance);
-  const shedsReplicas = mode !== 'requested' && hasFillingDisk(context) && proceeds('disk-usage', untilSettled);
+  const mustShed = mode !== 'requested' && (isShedding || hasFillingDisk(context));
+  const shedsReplicas = mustShed && proceeds('disk-usage', untilSettled);
   // A reboot is not worth a report.
   if (offline.length > 0 && needsOperator) proceeds('lost-broker', untilLost(context, offline, stability));
   const causes: Causes = {

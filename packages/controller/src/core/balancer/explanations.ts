@@ -65,7 +65,7 @@ export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
 /** Explains an obstacle of single partitions, or of a volume that cannot shed replicas. */
 export function blocked(cause: MoveCause, { obstacle, brokerId = -1 }: Blocked): Explanation {
   const command = obstacle === 'racks' || obstacle === 'broker-unavailable' ? drain([brokerId]) : '';
-  return { obstacle, needsOperator: true, command, message: messageOf(cause, obstacle, brokerId) };
+  return { obstacle, needsOperator: obstacle !== 'settling', command, message: messageOf(cause, obstacle, brokerId) };
 }
 
 function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): string {
@@ -84,17 +84,29 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
         `These partitions need broker ${brokerId}, which is offline or demoted. Repair it, or drain it if it will ` +
         'not return.'
       );
+    case 'settling':
+      return `Broker ${brokerId} has yet to remove deleted logs (file.delete.delay.ms), whose space may allow more moves.`;
     case 'replica-limit':
       return `Broker ${brokerId} has the maximum number of replicas. Raise its memory or add a broker.`;
     case 'no-leader':
       return 'These partitions have no leader to copy from, so they keep their replicas. Start one of their brokers.';
     default:
-      return cause === 'disk-usage'
-        ? `A disk of broker ${brokerId} is filling, and no replica on it can move. Other brokers have those ` +
-            'partitions, are in the wrong rack or lack space, or the assignments are manual. Add space or a broker.'
-        : `These partitions would fill the disks of broker ${brokerId} beyond balancer.max.disk.usage.percent. Free ` +
-            'disk space, add a broker, or raise that limit.';
+      return diskSpaceMessage(cause, brokerId);
   }
+}
+
+function diskSpaceMessage(cause: MoveCause, brokerId: number): string {
+  if (cause === 'disk-usage') {
+    return (
+      `A disk of broker ${brokerId} is filling, and no replica on it can move. Other brokers have those partitions, ` +
+      'are in the wrong rack or lack space, or the assignments are manual. Add disk space or a broker.'
+    );
+  }
+  const margin = cause === 'rebalance' ? ', below which a rebalance keeps a margin of up to 10 points' : '';
+  return (
+    `The disks of broker ${brokerId} are too full for more replicas. Free disk space, add a broker, or raise ` +
+    `balancer.max.disk.usage.percent${margin}.`
+  );
 }
 
 function subject(brokerIds: readonly number[]): string {

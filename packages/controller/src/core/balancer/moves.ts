@@ -7,7 +7,7 @@ import { isBrokerCordoned } from '../cordoned-directories.ts';
 import { changesPerBatch, type DecisionContext } from '../decision.ts';
 import { reassignmentTarget } from '../decisions/alter-partition-reassignments.ts';
 import { without } from '../lists.ts';
-import { noLeader } from '../partition-change.ts';
+import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
 import { minInSyncReplicas } from '../topic-settings.ts';
 import { causeOf, diskLimits, rebalanceOf, storedCauses } from './causes.ts';
@@ -60,12 +60,28 @@ export function startMove(context: DecisionContext, move: PlannedMove): Partitio
     if (isBrokerCordoned(context.image, brokerId) || usage > diskLimits(context).admit) return undefined;
   }
   const target = {
-    ...reassignmentTarget(partition, move.replicas),
+    ...targetOf(context, { topic, partition }, move.replicas),
     directories,
     cause: storedCauses[move.cause],
     ...(move.cause === 'rebalance' && { isManual: false }),
   };
   return planChange(context, { topic, partitionId, partition, target, election: 'online' });
+}
+
+/**
+ * A redirection drops the superseded new replicas at once if it can, even those in sync. As removing replicas, they
+ * would survive a cancellation, and so raise the replication factor.
+ */
+function targetOf(
+  context: DecisionContext,
+  { topic, partition }: { readonly topic: TopicImage; readonly partition: PartitionImage },
+  replicas: readonly number[],
+): PartitionTarget {
+  const superseded = without(partition.addingReplicas, replicas);
+  if (superseded.length === 0 || !canDrop(context, { topic, partition }, superseded))
+    return reassignmentTarget(partition, replicas);
+  const isr = without(partition.isr, superseded);
+  return { ...reassignmentTarget({ ...partition, isr }, replicas), isr };
 }
 
 export interface Cancellations {
@@ -89,7 +105,7 @@ export function cancelMoves(context: DecisionContext, intentions: BalancerIntent
       const reason =
         whyObsolete(context, intentions, { partition, isResized: resized.has(topic.id) }) ??
         whyFull(context, partition);
-      if (reason === undefined || !canCancel(context, topic, partition)) continue;
+      if (reason === undefined || !canDrop(context, { topic, partition }, partition.addingReplicas)) continue;
       const { addingReplicas } = partition;
       const replicas = without(partition.replicas, addingReplicas);
       const target = {
@@ -146,11 +162,15 @@ function latestUsage(
   return Math.max(0, ...candidates.map(({ usedBytes, totalBytes }) => (usedBytes + extraBytes) / totalBytes));
 }
 
-/** A cancellation drops the adding replicas, so the partition must not depend on them for its committed records. */
-function canCancel(context: DecisionContext, topic: TopicImage, partition: PartitionImage): boolean {
+/** Returns true if the partition does not depend on these adding replicas for its committed records. */
+function canDrop(
+  context: DecisionContext,
+  { topic, partition }: { readonly topic: TopicImage; readonly partition: PartitionImage },
+  dropped: readonly number[],
+): boolean {
   const { leader, replicas, isr, elr, addingReplicas } = partition;
   if (leader === noLeader) return false;
-  if (!addingReplicas.some((id) => isr.includes(id) || elr.includes(id))) return true;
+  if (!dropped.some((id) => isr.includes(id) || elr.includes(id))) return true;
   const needed = Math.min(minInSyncReplicas(context, topic.name), replicas.length - addingReplicas.length);
-  return without(isr, addingReplicas).length >= needed;
+  return without(isr, dropped).length >= needed;
 }

@@ -32,6 +32,8 @@ export interface Sources {
   readonly reports: ReadonlyMap<number, SizeReport>;
   /** The `partitionKey` of each partition that the current rebalance has moved. */
   readonly rebalanced: ReadonlySet<string>;
+  /** The log directories from which the previous plan moved replicas for their disk usage. */
+  readonly shedding: ReadonlySet<Uuid>;
 }
 
 type ProjectedVolume = { -readonly [K in keyof Volume]: Volume[K] };
@@ -51,7 +53,7 @@ export function partitionKey(topicId: Uuid, partition: number): string {
 export function planInputOf(context: DecisionContext, sources: Sources): Stepped<PlanInput<PartitionToPlan>> {
   const { image, index, settings } = context;
   const { causes, reports } = sources;
-  const volumes = volumesByDirectory(reports);
+  const volumes = volumesByDirectory(sources);
   const ids = new Set([...image.cluster.brokers.keys(), ...index.holders()]);
   const brokers = Array.from(ids, (id): PlanBroker => {
     const { rack = null, cordonedLogDirs = [] } = image.cluster.broker(id) ?? {};
@@ -96,14 +98,15 @@ function stateOf(image: MetadataImage, causes: Causes, brokerId: number): PlanBr
   return cluster.isActive(brokerId) && !cluster.isDemoted(brokerId) ? 'available' : 'unavailable';
 }
 
-function volumesByDirectory(reports: Sources['reports']): ReadonlyMap<Uuid, ProjectedVolume> {
+function volumesByDirectory({ causes, reports, shedding }: Sources): ReadonlyMap<Uuid, ProjectedVolume> {
   const volumes = new Map<Uuid, ProjectedVolume>();
   const directories = [...reports.values()].flatMap(({ logDirs }) => logDirs);
   for (const shared of Map.groupBy(directories, ({ volume }) => volume).values()) {
     const totalBytes = Math.min(...shared.map((directory) => directory.totalBytes));
     const peakBytes = Math.max(...shared.map((directory) => directory.usedBytes));
     const usedBytes = shared.reduce((rest, directory) => rest - directory.deletedBytes, peakBytes);
-    const volume = { totalBytes, usedBytes, peakBytes };
+    const isShedding = causes.shedsReplicas && shared.some(({ directoryId }) => shedding.has(directoryId));
+    const volume = { totalBytes, usedBytes, peakBytes, isShedding };
     for (const { directoryId } of shared) volumes.set(directoryId, volume);
   }
   return volumes;

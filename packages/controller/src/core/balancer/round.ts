@@ -1,5 +1,5 @@
 /** One round of the balancer: it plans from one metadata image, and then starts the moves that fit. */
-import { counted, type LogEvent, type Stepped, type Uuid } from '@tidelog/base';
+import { counted, must, type LogEvent, type Stepped, type Uuid } from '@tidelog/base';
 import { balancerThrottle, type MetadataRecord } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
@@ -24,6 +24,8 @@ export type Round = Generator<PeriodicDecision, PeriodicDecision, DecisionContex
 export interface RoundOptions extends Sources {
   /** The round adds the partitions that it moves in a rebalance. */
   readonly rebalanced: Set<string>;
+  /** The round replaces its contents. */
+  readonly shedding: Set<Uuid>;
   readonly progress: CopyProgress;
   readonly onReport: (report: Report) => void;
 }
@@ -46,7 +48,7 @@ export function runRound(context: DecisionContext, options: RoundOptions): Round
 
 function* plan(
   { image, settings, now }: DecisionContext,
-  { causes, progress, onReport }: RoundOptions,
+  { causes, shedding, progress, onReport }: RoundOptions,
   inputSteps: ReturnType<typeof planInputOf>,
 ): Stepped<Planned> {
   const input = yield* inputSteps;
@@ -59,7 +61,10 @@ function* plan(
     yield* reportOf(inProgress, result, (partition) => (isPaused ? paused : progress.explain(partition, facts))),
   );
   const copying = yield* filterEach(result.moves, changesBrokers);
-  const isRebalanced = causes.rebalance !== undefined && copying.length === 0 && inProgress.length === 0;
+  shedding.clear();
+  for (const id of copying.flatMap(shedDirectoriesOf)) shedding.add(id);
+  const hasRebalanceWait = result.waits.some(({ cause }) => cause === 'rebalance');
+  const isRebalanced = causes.rebalance !== undefined && copying.length + inProgress.length === 0 && !hasRebalanceWait;
   return {
     starting: yield* withinWindows(copying, inProgress),
     reordering: isRebalanced ? result.moves : undefined,
@@ -105,6 +110,11 @@ function* execute(first: DecisionContext, options: RoundOptions, planning: Stepp
   if (isOutdated(context)) return nothing;
   const events: LogEvent[] = [{ event: 'balancer', message: 'the rebalance is complete' }];
   return { records: planFulfillment(context, { resizedTopics, isRebalanced: true }), events };
+}
+
+function shedDirectoriesOf({ cause, partition, replicas }: PlannedMove): Uuid[] {
+  if (cause !== 'disk-usage') return [];
+  return (partition.directories ?? []).filter((_, at) => !replicas.includes(must(partition.replicas[at])));
 }
 
 function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly MovingPartition[]): Stepped<PlannedMove[]> {
