@@ -379,7 +379,7 @@ export const causes = {
   'balancer-active': {
     severity: 'info',
     summary: 'The balancer is moving replicas, or is about to',
-    advice: 'No action is needed. "tidelog balancer status" shows the progress.',
+    advice: 'Run "tidelog balancer status" to follow the progress.',
     isSensitive: true,
   },
   'drained-broker': {
