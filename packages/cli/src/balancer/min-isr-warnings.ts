@@ -4,7 +4,7 @@ import { noRetry } from '../support/admin.ts';
 
 const key = 'min.insync.replicas';
 
-/** Warns about the topics whose replication factor would fall to min.insync.replicas or below, which caps that value. */
+/** Warns about the topics whose replication factor would fall to min.insync.replicas, or below it. */
 export async function minIsrWarnings(
   admin: Admin,
   topics: readonly string[],

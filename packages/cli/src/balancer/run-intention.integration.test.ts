@@ -64,7 +64,7 @@ async function createLargePartition(cluster: TestCluster, kafka: Kafka): Promise
 
 const isMoving = async ({ admin }: Kafka): Promise<boolean> => 'orders' in (await admin.listPartitionReassignments());
 
-test('an interrupted drain continues, and the status commands and doctor show it until the broker is empty', async () => {
+test('an interrupted drain continues, and the status commands and doctor show it until it ends', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
   await createLargePartition(cluster, kafka);

@@ -1,4 +1,4 @@
-/** Runs the balancer's planner for `reassign generate`. It needs only the assignment, so it also works with Apache Kafka. */
+/** Runs the balancer's planner for `reassign generate`. It runs here, so it also works with Apache Kafka. */
 import { partitionName } from '@tidelog/client';
 import { counted, must, runSteps } from '@tidelog/base';
 import { planMoves, type PlanBroker } from '@tidelog/metadata/planner';

@@ -161,6 +161,7 @@ test.each(cases)('%s v%i requires %s (as %s)', async (_, _version, _needs, princ
 /** APIs that are forwarded to the controller, which has its own authorization tests. */
 const forwarded = new Set([
   'AddRaftVoter',
+  'AlterBalancer',
   'AlterConfigs',
   'AlterPartitionReassignments',
   'AlterClientQuotas',
@@ -171,6 +172,7 @@ const forwarded = new Set([
   'CreateTopics',
   'DeleteAcls',
   'DeleteTopics',
+  'DescribeBalancer',
   'DescribeQuorum',
   'ElectLeaders',
   'ExpireDelegationToken',

@@ -14,6 +14,7 @@ const lostAfterSeconds = 200;
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
 const equalSizes = (count: number, bytes = mebibyte): number[] => range(count).map(() => bytes);
 const rackOf = (id: number): string => `rack ${id % 3}`;
+const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - b);
 const spreadOf = (values: readonly number[]): number => Math.max(...values) - Math.min(...values);
 
 /** Starts the brokers 1 to `brokers`, with a topic of 12 partitions. */
@@ -226,12 +227,12 @@ describe('a drain', () => {
 
   test('ends, and cancels its moves, when the cordon is removed', () => {
     const harness = cluster(4);
-    const before = harness.assignment.map((replicas) => replicas.toSorted());
+    const before = harness.assignment.map(sorted);
     harness.request({ drainBrokers: [4] });
     startSlowly(harness);
     setCordon(harness, 4, null);
     harness.run(1);
-    expect(harness.assignment.map((replicas) => replicas.toSorted())).toEqual(before);
+    expect(harness.assignment.map(sorted)).toEqual(before);
   });
 
   test('redirects a reassignment to the drained broker', () => {
@@ -338,7 +339,7 @@ describe('a lost broker', () => {
     expect(harness.moving).toEqual([]);
     harness.bytesPerSecond = Infinity;
     harness.settle();
-    expect(harness.partitions.map(({ isr }) => isr.toSorted())).toEqual(before.map((replicas) => replicas.toSorted()));
+    expect(harness.partitions.map(({ isr }) => sorted(isr))).toEqual(before.map(sorted));
   });
 
   test('keeps a partition that has no leader, even if unclean elections are enabled', () => {

@@ -1,5 +1,4 @@
 /** Adds intentions for requests and joining brokers, and deletes them when they are fulfilled. */
-import { isDeepStrictEqual } from 'node:util';
 import { schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped, type Uuid } from '@tidelog/base';
 import { ConfigResourceType } from '@tidelog/config';
 import { noIntentions, type BalancerIntentions, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
@@ -12,19 +11,13 @@ import { minInSyncReplicas, minInSyncReplicasKey } from '../topic-settings.ts';
 
 export type AlterBalancerRequest = RequestOf<typeof AlterBalancer>;
 
-/** Returns the record that stores the intentions, unless they are unchanged. */
-export function storeIntentions({ image }: DecisionContext, intentions: BalancerIntentions): MetadataRecord[] {
-  return isDeepStrictEqual(intentions, image.balancer) ? [] : [{ type: 'balancer', ...intentions }];
-}
-
 /** Returns the record that gives the brokers their share of the replicas once they are active. */
 export function planJoin(context: DecisionContext, brokerIds: readonly number[]): MetadataRecord[] {
   const { image, index, settings } = context;
   if (index.partitionCount === 0 || settings.current['balancer.mode'] === 'requested') return [];
-  return storeIntentions(context, {
-    ...image.balancer,
-    joiningBrokers: union(image.balancer.joiningBrokers, brokerIds),
-  });
+  const joiningBrokers = union(image.balancer.joiningBrokers, brokerIds);
+  if (joiningBrokers.length === image.balancer.joiningBrokers.length) return [];
+  return [{ type: 'balancer', ...image.balancer, joiningBrokers }];
 }
 
 /** Returns the intentions with those of the request. */
@@ -98,7 +91,7 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
   );
   const isResizing = replicationFactors.length > 0;
   const hasRequest = isResizing || isRebalanceRequested || drainingBrokers.length > 0;
-  const intentions = storeIntentions(context, {
+  const after = {
     ...before,
     drainingBrokers,
     joiningBrokers,
@@ -106,8 +99,16 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
     replicationFactors,
     minInsyncReplicas: isResizing ? before.minInsyncReplicas : 0,
     throttle: hasRequest ? before.throttle : 0,
-  });
-  return [...(isResizing ? [] : planMinInsyncReplicas(context, before.minInsyncReplicas)), ...intentions];
+  };
+  if (countOf(after) === countOf(before)) return [];
+  const minimums = isResizing ? [] : planMinInsyncReplicas(context, before.minInsyncReplicas);
+  return [...minimums, { type: 'balancer', ...after }];
+}
+
+function countOf(intentions: BalancerIntentions): number {
+  const { drainingBrokers, joiningBrokers, replicationFactors } = intentions;
+  const single = [intentions.isRebalanceRequested, intentions.minInsyncReplicas > 0, intentions.throttle > 0];
+  return drainingBrokers.length + joiningBrokers.length + replicationFactors.length + single.filter(Boolean).length;
 }
 
 /** Raises the cluster's default, and the overrides that internal topics got at their creation. */
