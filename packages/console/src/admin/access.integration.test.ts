@@ -208,7 +208,7 @@ type Grants = readonly (readonly ['ALLOW' | 'DENY', 'LITERAL' | 'PREFIXED', Need
 async function start(
   principal: string,
   initial: Grants,
-  client = kafka,
+  { client, bootstrap } = { client: kafka, bootstrap: cluster.bootstrap },
 ): Promise<{ app: FastifyInstance; served: string[]; grant: (grants: Grants) => void }> {
   const options = { world: { clock }, logger: silentLogger, superUsers: [], allowEveryoneIfNoAclFound: false };
   const authorizer = new StandardAuthorizer(options);
@@ -243,7 +243,7 @@ async function start(
   app.setErrorHandler((error: Parameters<typeof problemOf>[0], _, reply) =>
     sendProblem(reply, problemOf(error, silentLogger)),
   );
-  const health = new ClusterHealth({ bootstrap: cluster.bootstrap, world: kafka.cluster.world, security: {} });
+  const health = new ClusterHealth({ bootstrap, world: kafka.cluster.world, security: {} });
   app.addHook('onClose', async () => health.close());
   await app.register((api, _, done) => {
     addRoutes(api, {
@@ -305,7 +305,7 @@ test("the balancer's requests and waits name only the topics that the principal 
     drainBrokers: [2],
     replicationFactors: [{ topic: 'orders', replicationFactor: 2 }],
   });
-  const { app, grant } = await start('User:alice', [], client);
+  const { app, grant } = await start('User:alice', [], { client, bootstrap: servers.bootstrap });
   const viewWith = async (...needs: readonly Need[]): Promise<unknown> => {
     grant([['DESCRIBE', 'CLUSTER'] as const, ...needs].map((need) => ['ALLOW', 'LITERAL', need] as const));
     return (await app.inject('/balancer')).json();

@@ -5,7 +5,8 @@ import { BalancerView, NewRebalance, PlanPreview, type BalancerWait } from '@tid
 import type { FastifyInstance } from 'fastify';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
-export function addBalancerRoutes(app: FastifyInstance, { kafka: { cluster }, viewerOf, limited }: AdminContext): void {
+export function addBalancerRoutes(app: FastifyInstance, { kafka, health, viewerOf, limited }: AdminContext): void {
+  const { cluster } = kafka;
   app.get(
     '/balancer',
     describe({
@@ -13,7 +14,7 @@ export function addBalancerRoutes(app: FastifyInstance, { kafka: { cluster }, vi
       needs: 'DESCRIBE CLUSTER',
       response: BalancerView,
     }),
-    (request) => readBalancer(cluster, viewerOf(request)),
+    (request) => readBalancer(health.quorumClient.cluster, viewerOf(request)),
   );
   app.get(
     '/rebalance/plan',

@@ -34,8 +34,8 @@ const requestTimeoutMs: Millis = 3000;
 
 export class ClusterHealth {
   /**
-   * A client only for DescribeQuorum. Without an active controller, that request blocks its connection and would delay
-   * the console's other requests.
+   * A client only for DescribeQuorum and DescribeBalancer, which pages poll. Without an active controller, these
+   * requests block their connection and would delay the console's other requests.
    */
   readonly quorumClient: Kafka;
   readonly #options: ClusterHealthOptions;
