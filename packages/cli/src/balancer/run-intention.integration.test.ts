@@ -117,6 +117,15 @@ test('a drain reports that its cordon was removed', async () => {
   expect(process.exitCode).toBe(1);
 });
 
+test('a drain that waits does not count its partitions as moved', async () => {
+  await using cluster = await createCluster({ brokers: 3 });
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ orders: { assignment: [[3], [3]] } });
+  await setMode(kafka, 'paused');
+  const outcome: unknown = JSON.parse(await run(cluster, 'brokers drain 3 --stall-timeout 0 --json'));
+  expect(outcome).toMatchObject({ state: 'blocked', moved: 0, left: 2 });
+});
+
 test('the health reports omit paused moves, so that they do not count as stuck', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
@@ -176,6 +185,8 @@ test('cluster grow replicates every topic, spreads the leaders and raises min.in
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { assignment: [[1], [1], [1]] } });
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: 'earliest' });
+  const remedies = async () => diagnose(await examine({ bootstrapServer: cluster.bootstrap, timeout: '30000' }));
+  await eventually(async () => (await remedies()).map(({ remedy }) => remedy).join()).toContain('tidelog cluster grow');
   await expect(run(cluster, 'cluster grow -r 4')).rejects.toThrow('4');
   expect(await run(cluster, 'cluster grow')).toContain('All topics now have at least 3 replicas');
   await eventually(async () => new Set((await partitionsOf(kafka)).map(({ leaderId }) => leaderId)).size).toBe(3);

@@ -133,19 +133,21 @@ class Progress implements Disposable {
   #left: number;
   #blocked: { readonly since: number; readonly reasons: readonly string[] } | undefined;
 
-  constructor(causes: readonly string[], { totals }: BalancerPlan) {
+  constructor(causes: readonly string[], { totals, waits }: BalancerPlan) {
     this.#causes = causes;
-    this.#left = totalWork(this.#own(totals)).partitions;
+    this.#left = remainingOf(totalWork(this.#own(totals)), this.#own(waits));
     this.#total = this.#left;
   }
 
   onStatus(status: BalancerStatus): void {
     const work = totalWork(this.#own(status.totals));
-    this.#left = work.partitions;
-    this.#total = Math.max(this.#total, this.#left);
-    this.#show(`${this.#total - this.#left} moved, ${workText(work)}`);
-
     const waits = this.#own(status.waits);
+    // The totals omit the partitions that wait, and are not planned at all while a whole cause waits.
+    if (waits.every(({ partitionCount }) => partitionCount > 0)) {
+      this.#left = remainingOf(work, waits);
+      this.#total = Math.max(this.#total, this.#left);
+      this.#show(`${this.#total - this.#left} moved, ${workText({ ...work, partitions: this.#left })}`);
+    }
     for (const wait of waits) {
       if (!this.#printed.includes(wait.message)) this.#line.printAbove(`Waiting: ${waitText(wait)}`);
     }
@@ -186,6 +188,12 @@ class Progress implements Disposable {
     this.#loggedAt = performance.now();
     console.error(text);
   }
+}
+
+/** Counts the waiting partitions too. A move in progress can also wait, and must not count twice. */
+function remainingOf(work: { partitions: number; inProgress: number }, waits: BalancerPlan['waits']): number {
+  const waiting = waits.reduce((sum, { partitionCount }) => sum + partitionCount, 0);
+  return work.partitions + Math.max(0, waiting - work.inProgress);
 }
 
 /** Prints `success` if the intention was fulfilled. The exit code is 1 unless it was, or `--no-wait` was given. */

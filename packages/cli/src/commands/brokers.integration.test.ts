@@ -181,10 +181,3 @@ test('drain is denied without the Alter permission on the cluster', async () => 
   const done = run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
   await expect(done).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED');
 });
-
-test('a failed unregister command warns that the broker is no longer cordoned', async () => {
-  await using nodes = await FormattedNodes.create(1);
-  await startDenyingAlter(nodes);
-  const done = run(addCluster, 'cluster', 'unregister', '--id', '1', '--bootstrap-server', nodes.brokerAddress(1));
-  await expect(done).rejects.toThrow(/CLUSTER_AUTHORIZATION_FAILED.*no longer cordoned.*tidelog brokers drain 1/s);
-});

@@ -1,10 +1,9 @@
 /** `tidelog cluster`: describes a cluster and unregisters nodes, like kafka-cluster, and grows it. */
 import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
-import { addressText, MultilineError } from '@tidelog/base';
+import { addressText } from '@tidelog/base';
 import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { printOutcome, runIntention, withIntentionOptions, type IntentionFlags } from '../balancer/run-intention.ts';
-import { cordonBrokers, supportsCordoning } from '../drain/cordon.ts';
 import { noRetry } from '../support/admin.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
@@ -93,15 +92,6 @@ async function grow(kafka: Kafka, flags: GrowFlags): Promise<void> {
 
 async function unregister(kafka: Kafka, flags: CommonFlags & { id: string }): Promise<void> {
   const brokerId = Number(flags.id);
-  // If a drain cordoned the broker, uncordon it, so that a future broker with this ID can receive replicas. Do this
-  // before unregistering, because only a registered broker can be configured.
-  const canCordon = await supportsCordoning(kafka);
-  if (canCordon) await cordonBrokers(kafka.admin, [brokerId], false);
-  await kafka.admin.unregisterBroker(brokerId).catch((error: unknown) => {
-    if (!canCordon || !(error instanceof KafkaError)) throw error;
-    const lifted = `Broker ${brokerId} is no longer cordoned, even if it was drained. It may get new replicas.`;
-    const todo = `Retry the command, or cordon the broker again with: tidelog brokers drain ${brokerId}`;
-    throw new MultilineError([error.message, `  ${lifted}`, `  ${todo}`], { cause: error });
-  });
+  await kafka.admin.unregisterBroker(brokerId);
   printDone(`Broker ${brokerId} is no longer registered.`, flags);
 }

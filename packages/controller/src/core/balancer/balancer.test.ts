@@ -279,6 +279,18 @@ describe('a drain', () => {
     expect(harness.balancer.report.waits).toMatchObject([{ cause: 'drain', partitions: [{ topic: 'u' }] }]);
   });
 
+  test('continues when its broker is unregistered, which deletes the cordon', () => {
+    const harness = cluster(4);
+    harness.kill(4);
+    harness.request({ drainBrokers: [4] });
+    startSlowly(harness);
+    harness.decide((context) => decideUnregisterBroker(context, { brokerId: 4 }));
+    harness.run(5);
+    harness.bytesPerSecond = Infinity;
+    harness.run(5);
+    expect([harness.replicasOn(4), harness.state.image.configs.broker(4).size]).toEqual([0, 0]);
+  });
+
   test('works for a broker that is already unregistered', () => {
     const harness = cluster(4);
     harness.kill(4);

@@ -1,7 +1,13 @@
 /** Adds intentions for requests and for joining and lost brokers, and deletes them when they are fulfilled. */
 import { schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped, type Uuid } from '@tidelog/base';
 import { ConfigResourceType } from '@tidelog/config';
-import { noIntentions, type BalancerIntentions, type MetadataRecord, type TopicImage } from '@tidelog/metadata';
+import {
+  noIntentions,
+  type BalancerIntentions,
+  type MetadataImage,
+  type MetadataRecord,
+  type TopicImage,
+} from '@tidelog/metadata';
 import { ErrorCode, type AlterBalancer, type Rejection, type RequestOf } from '@tidelog/protocol';
 import { cordonedKey, hasCordonConfig, isBrokerCordoned } from '../cordoned-directories.ts';
 import type { DecisionContext } from '../decision.ts';
@@ -70,7 +76,7 @@ export function* withRequest(
 
 /** Returns the records that cordon the brokers of a drain. */
 export function planCordons({ image }: DecisionContext, brokerIds: readonly number[]): MetadataRecord[] {
-  const uncordoned = [...new Set(brokerIds)].filter((id) => !hasCordonConfig(image, id));
+  const uncordoned = [...new Set(brokerIds)].filter((id) => lacksCordon(image, id));
   return uncordoned.map((id) => config(ConfigResourceType.BROKER, String(id), { name: cordonedKey, value: '*' }));
 }
 
@@ -85,7 +91,7 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
   const { image, index } = context;
   const { cluster, topics, balancer: before } = image;
   const { isRebalanced = false, resizedTopics } = fulfilled;
-  const drainingBrokers = before.drainingBrokers.filter((id) => index.replicasOn(id) > 0 && hasCordonConfig(image, id));
+  const drainingBrokers = before.drainingBrokers.filter((id) => index.replicasOn(id) > 0 && !lacksCordon(image, id));
   const isRegistered = (id: number): boolean => cluster.broker(id) !== undefined;
   const returned = before.lostBrokers.filter((id) => cluster.isActive(id));
   const lostBrokers = without(before.lostBrokers, returned).filter(
@@ -114,6 +120,11 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
   if (returned.length === 0 && countOf(after) === countOf(before)) return [];
   const minimums = isResizing ? [] : planMinInsyncReplicas(context, before.minInsyncReplicas);
   return [...minimums, { type: 'balancer', ...after }];
+}
+
+/** An unregistered broker needs no cordon, because it gets no replicas. */
+function lacksCordon(image: MetadataImage, brokerId: number): boolean {
+  return image.cluster.broker(brokerId) !== undefined && !hasCordonConfig(image, brokerId);
 }
 
 function countOf(intentions: BalancerIntentions): number {

@@ -18,7 +18,8 @@ export function hiddenSettingFindings(reports: readonly NodeReport[]): Finding[]
       // A cluster stores this default at its first start, so one that has grown from a single node still has 1.
       if (key === 'min.insync.replicas' && value === '1' && brokerCount > 2) {
         const risk = 'A write with acks=all can succeed with one replica, whose failure then stops the partition.';
-        return finding('low-redundancy', `${problem} ${risk}`, { remedy: `Run "${command}".` });
+        const remedy = `If the cluster was a single node, run "tidelog cluster grow". Otherwise run "${command}".`;
+        return finding('low-redundancy', `${problem} ${risk}`, { remedy });
       }
       return finding('setting-overridden', problem, { remedy: `To use the configured value, run "${command}".` });
     }),

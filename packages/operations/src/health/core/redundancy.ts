@@ -31,7 +31,10 @@ export function redundancyFindings(report: NodeReport): Finding[] {
   }
   if (unreplicated !== undefined && unreplicated.count > 0) {
     const problem = `There is only one replica of ${someOf(unreplicated.examples, unreplicated.count)}.`;
-    const remedy = 'Add replicas if these partitions must stay available while their broker is down.';
+    const forAll = brokers.length >= 3 ? ', or "tidelog cluster grow" for all topics' : '';
+    const remedy =
+      'If these partitions must stay available while their broker is down, run ' +
+      `"tidelog topics alter --replication-factor"${forAll}.`;
     findings.push({ ...finding('low-redundancy', problem, { remedy }), severity: 'info' });
   }
   return findings;
