@@ -67,6 +67,10 @@ export class BalancerHarness extends CoreHarness {
   balancer = new Balancer(this.now);
   /** The rate of each copy. */
   bytesPerSecond = Infinity;
+  /** The partitions, as `topic-index`, whose copies never advance. */
+  readonly stuck = new Set<string>();
+  /** Runs once, after the next round has taken the metadata image that it plans from. */
+  duringRound: (() => void) | undefined;
   /** The number of new replicas that moves have started. */
   copies = 0;
   /** The highest usage to which a copy has filled a volume. */
@@ -207,6 +211,9 @@ export class BalancerHarness extends CoreHarness {
       this.apply(records);
       this.events.push(...events);
       isUnfinished = unfinished;
+      if (!unfinished || records.length > 0) continue;
+      this.duringRound?.();
+      this.duringRound = undefined;
     }
   }
 
@@ -224,7 +231,8 @@ export class BalancerHarness extends CoreHarness {
       });
       const before = log.bytes;
       if (isr.includes(id)) log.bytes = bytes;
-      else if (leader >= 0) log.bytes = Math.min(bytes, log.bytes + this.bytesPerSecond);
+      else if (leader >= 0 && !this.stuck.has(`${topic.name}-${partitionId}`))
+        log.bytes = Math.min(bytes, log.bytes + this.bytesPerSecond);
       if (addingReplicas.includes(id) && log.bytes > before)
         this.highestUsage = Math.max(this.highestUsage, this.usageOf(must(broker.volumes.get(log.directoryId))));
       if (log.bytes === bytes && (!isr.includes(id) || directories[position] !== log.directoryId))

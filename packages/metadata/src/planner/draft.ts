@@ -64,6 +64,8 @@ export interface Demand {
   readonly maxRackMates: number;
   /** If true, the replica fills a volume only up to `DiskLimits.fill`. */
   readonly isOptional: boolean;
+  /** If set, only these brokers may get a new replica, except for another rack. */
+  readonly receivers?: ReadonlySet<DraftBroker> | undefined;
 }
 
 /** Partitions that are much smaller than this count only by their number. */
@@ -106,6 +108,13 @@ export class Draft<P extends PlanPartition = PlanPartition> {
 
   get bytesPerBroker(): number {
     return this.#bytes / this.#sharers;
+  }
+
+  /** Returns the brokers that have clearly less than their share of the replicas or the bytes. */
+  underloadedBrokers(): ReadonlySet<DraftBroker> {
+    const isUnderloaded = ({ replicas, bytes }: DraftBroker): boolean =>
+      replicas < 0.95 * this.replicasPerBroker || bytes < 0.95 * this.bytesPerBroker;
+    return new Set(this.brokers.filter((broker) => broker.state === 'available' && isUnderloaded(broker)));
   }
 
   /** Adds a partition with its current replicas, which the usage of the volumes already includes. */
@@ -194,7 +203,8 @@ export class Draft<P extends PlanPartition = PlanPartition> {
     if (broker.state !== 'available' || !isSuitable(partition, broker, demand)) return undefined;
     const original = partition.original.find((replica) => replica.broker === broker);
     if (original !== undefined) return this.#mayFill(partition, original, demand) ? original : undefined;
-    if (broker.replicas >= this.#maxReplicas) return undefined;
+    const mayReceive = demand.receivers?.has(broker) !== false || improvesRacks(partition, broker, demand);
+    if (!mayReceive || broker.replicas >= this.#maxReplicas) return undefined;
     const { bytes } = partition.input;
     let best: DraftDirectory | undefined;
     for (const directory of broker.directories) {
@@ -220,7 +230,7 @@ export class Draft<P extends PlanPartition = PlanPartition> {
 
   /** A replica that gives the partition another rack is worth more than the space above `fill`. */
   #mayFill(partition: DraftPartition, { broker, directory }: Omit<DraftReplica, 'isNew'>, demand: Demand): boolean {
-    if (!demand.isOptional || rackMatesOf(partition, broker) < demand.maxRackMates) return true;
+    if (!demand.isOptional || improvesRacks(partition, broker, demand)) return true;
     return !this.#exceedsFill(partition, directory);
   }
 
@@ -266,6 +276,10 @@ export function increase(counts: Int32Array, index: number, change: number): voi
 
 function hasReplicaOn({ replicas }: DraftPartition, broker: DraftBroker): boolean {
   return replicas.some((replica) => replica.broker === broker);
+}
+
+function improvesRacks(partition: DraftPartition, broker: DraftBroker, { maxRackMates }: Demand): boolean {
+  return rackMatesOf(partition, broker) < maxRackMates;
 }
 
 function isSuitable(partition: DraftPartition, broker: DraftBroker, { maxRackMates }: Demand): boolean {

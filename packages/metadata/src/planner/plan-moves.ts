@@ -144,13 +144,22 @@ class Planner<P extends PlanPartition> {
       }
       yield;
     }
+    const underloaded = this.#draft.underloadedBrokers();
+    if (this.#input.rebalance !== undefined && underloaded.size > 0) {
+      yield* this.#descend(positions, underloaded);
+      if (this.#input.isIncremental === true && positions.some((position) => replicaAt(position).isNew)) return;
+    }
+    yield* this.#descend(positions, undefined);
+  }
+
+  *#descend(positions: readonly Position<P>[], receivers: Demand['receivers']): Stepped<void> {
     for (let pass = 0; pass < maxPasses; pass++) {
       let changes = 0;
       for (const position of positions) {
-        if (this.#improve(position)) changes++;
+        if (this.#improve(position, receivers)) changes++;
         yield;
       }
-      changes += yield* this.#swapLargeReplicas(positions);
+      changes += yield* this.#swapLargeReplicas(positions, receivers);
       if (changes <= positions.length / 1000) return;
     }
   }
@@ -159,7 +168,7 @@ class Planner<P extends PlanPartition> {
    * A broker with a few large replicas can have too many bytes, although each is too large to move. It then swaps one
    * for a smaller replica. Returns the number of swaps.
    */
-  *#swapLargeReplicas(positions: readonly Position<P>[]): Stepped<number> {
+  *#swapLargeReplicas(positions: readonly Position<P>[], receivers: Demand['receivers']): Stepped<number> {
     const { bytesPerBroker } = this.#draft;
     const large = positions.filter(({ partition }) => partition.input.bytes > bytesPerBroker / 25);
     let swaps = 0;
@@ -167,19 +176,23 @@ class Planner<P extends PlanPartition> {
       for (const other of large) {
         const gap = replicaAt(one).broker.bytes - replicaAt(other).broker.bytes;
         const shift = one.partition.input.bytes - other.partition.input.bytes;
-        if (gap > bytesPerBroker / 10 && shift > 0 && shift < gap && this.#trySwap(one, other)) swaps++;
+        if (gap > bytesPerBroker / 10 && shift > 0 && shift < gap && this.#trySwap(one, other, receivers)) swaps++;
       }
       yield;
     }
     return swaps;
   }
 
-  #trySwap(one: Position<P>, other: Position<P>): boolean {
+  #trySwap(one: Position<P>, other: Position<P>, receivers: Demand['receivers']): boolean {
     const draft = this.#draft;
     const first = draft.remove(one.partition, one.position);
     const second = draft.remove(other.partition, other.position);
-    const newFirst = draft.replicaOn(second.broker, one.partition, demandToReplace(one.partition, first));
-    const newSecond = draft.replicaOn(first.broker, other.partition, demandToReplace(other.partition, second));
+    const newFirst = draft.replicaOn(second.broker, one.partition, demandToReplace(one.partition, first, receivers));
+    const newSecond = draft.replicaOn(
+      first.broker,
+      other.partition,
+      demandToReplace(other.partition, second, receivers),
+    );
     const costOf = (a: DraftReplica, b: DraftReplica): number =>
       draft.costOf(one.partition, a) + draft.costOf(other.partition, b);
     const bothBytes = one.partition.input.bytes + other.partition.input.bytes;
@@ -195,10 +208,10 @@ class Planner<P extends PlanPartition> {
   }
 
   /** Moves a replica to its cheapest broker. Returns false if it is there already. */
-  #improve({ partition, position }: Position<P>): boolean {
+  #improve({ partition, position }: Position<P>, receivers: Demand['receivers']): boolean {
     const draft = this.#draft;
     const current = draft.remove(partition, position);
-    const cheapest = draft.cheapestReplica(partition, demandToReplace(partition, current)) ?? current;
+    const cheapest = draft.cheapestReplica(partition, demandToReplace(partition, current, receivers)) ?? current;
     const isBetter = draft.costOf(partition, cheapest) < draft.costOf(partition, current) - 1e-4;
     draft.insert(partition, position, isBetter ? cheapest : current);
     return isBetter;
@@ -296,8 +309,8 @@ function replicaAt({ partition, position }: Position<PlanPartition>): DraftRepli
   return must(partition.replicas[position]);
 }
 
-function demandToReplace(partition: DraftPartition, replica: DraftReplica): Demand {
-  return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true };
+function demandToReplace(partition: DraftPartition, replica: DraftReplica, receivers?: Demand['receivers']): Demand {
+  return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true, receivers };
 }
 
 /** Returns true if deleted logs take space that more moves might need. */

@@ -62,6 +62,11 @@ export interface PlanInput<P extends PlanPartition> {
   readonly partitions: readonly P[];
   /** Evens out the brokers. Only a `requested` rebalance changes manual assignments. */
   readonly rebalance?: 'automatic' | 'requested' | undefined;
+  /**
+   * Set it if the caller starts only some moves and then plans again. The plan then corrects the other brokers only
+   * after the underloaded ones have their share, because each plan would correct them with different moves.
+   */
+  readonly isIncremental?: boolean;
   /** If true, replicas leave the volumes that are above `diskLimits.shed`. */
   readonly shedsReplicas?: boolean;
   /** Defaults to `diskLimitsOf(90)`. */

@@ -204,6 +204,19 @@ describe('a joining broker', () => {
     expect(new Set(rackCounts())).toEqual(new Set([3]));
   });
 
+  test('gets large partitions one by one, without many copies between the other brokers', () => {
+    const harness = new BalancerHarness();
+    for (let id = 1; id <= 6; id++) harness.start(id);
+    for (const at of range(8))
+      harness.addTopic(
+        `t${at}`,
+        range(12).map(() => (1 + harness.random.below(10)) * 2 ** 30),
+      );
+    harness.start(7);
+    harness.settle();
+    expect(harness.copies).toBeLessThanOrEqual(1.25 * harness.replicasOn(7));
+  });
+
   test('a rebalance ends although the sizes keep changing', () => {
     const harness = cluster(3);
     const random = new SeededRandom(1);
@@ -333,6 +346,33 @@ describe('a drain', () => {
       [],
     );
     expect(harness.state.image.balancer).toEqual({ ...noIntentions, cancellations: 1 });
+  });
+
+  test('continues with the other partitions if one cannot catch up', () => {
+    const harness = new BalancerHarness();
+    for (const id of [1, 2]) harness.start(id);
+    harness.addTopic('t', equalSizes(5, 2 ** 31), { assignments: range(5).map(() => [1]) });
+    harness.stuck.add('t-0');
+    harness.request({ drainBrokers: [1] });
+    harness.run(120);
+    expect([harness.replicasOn(1), ...harness.waits]).toEqual([1, 'drain: stalled']);
+  });
+
+  test('starts no move if it was canceled while its round was planning', () => {
+    const harness = cluster(4);
+    harness.request({ drainBrokers: [4] });
+    harness.duringRound = () => harness.request({ cancelAll: true });
+    harness.run(10);
+    expect(harness.events).toEqual([]);
+  });
+
+  test('does not overwrite an assignment that a client made while its round was planning', () => {
+    const harness = cluster(5);
+    harness.addTopic('u', [mebibyte], { assignments: [[4]] });
+    harness.request({ drainBrokers: [4] });
+    harness.duringRound = () => reassign(harness, 'u', 0, [1, 2]);
+    harness.run(10);
+    expect(harness.partition('u').replicas).toEqual([1, 2]);
   });
 
   test('says so if its copies do not catch up', () => {

@@ -73,34 +73,35 @@ export function* loadsOf(
   return [...loads.values()];
 }
 
-/**
- * Notices a broker whose new replicas do not catch up. They share one rate limit, so the broker makes progress while
- * any of them lacks fewer bytes than ever before.
- */
+/** Notices the copies that do not catch up. A copy advances when it lacks fewer bytes than ever before. */
 export class CopyProgress {
-  #leastMissing = new Map<string, number>();
-  #progressAt = new Map<number, Millis>();
+  #copies = new Map<string, { readonly leastMissing: number; readonly advancedAt: Millis }>();
+  /** The copies to a broker share one rate limit, so they are reported only if none of them advances. */
+  #advancingBrokers = new Set<number>();
 
   observe(inProgress: readonly PartitionToPlan[], now: Millis): void {
-    const leastMissing = new Map<string, number>();
-    const progressAt = new Map<number, Millis>();
-    for (const { topicId, partition, image, missingBytes } of inProgress) {
-      const key = partitionKey(topicId, partition);
-      const least = this.#leastMissing.get(key) ?? Infinity;
-      leastMissing.set(key, Math.min(least, missingBytes));
-      for (const id of without(image.addingReplicas, image.isr)) {
-        const before = progressAt.get(id) ?? this.#progressAt.get(id) ?? now;
-        progressAt.set(id, missingBytes < least ? now : before);
-      }
+    const before = this.#copies;
+    this.#copies = new Map();
+    this.#advancingBrokers = new Set();
+    for (const partition of inProgress) {
+      const { image, missingBytes } = partition;
+      const key = partitionKey(partition.topicId, partition.partition);
+      const known = before.get(key);
+      const hasAdvanced = known === undefined || missingBytes < known.leastMissing;
+      this.#copies.set(key, hasAdvanced ? { leastMissing: missingBytes, advancedAt: now } : known);
+      if (!this.isAdvancing(partition, now)) continue;
+      for (const id of without(image.addingReplicas, image.isr)) this.#advancingBrokers.add(id);
     }
-    this.#leastMissing = leastMissing;
-    this.#progressAt = progressAt;
+  }
+
+  isAdvancing({ topicId, partition }: PartitionToPlan, now: Millis): boolean {
+    return now - (this.#copies.get(partitionKey(topicId, partition))?.advancedAt ?? now) < settleMs;
   }
 
   /** Explains why a move in progress does not complete. Returns undefined if it advances. */
   explain(
     partition: MovingPartition,
-    { image, now, throttle }: { readonly image: MetadataImage; readonly now: Millis; readonly throttle: number },
+    { image, throttle }: { readonly image: MetadataImage; readonly throttle: number },
   ): explain.Explanation | undefined {
     const cause = partition.movingFor;
     if (partition.leader < 0) return explain.blocked(cause, { obstacle: 'no-leader' });
@@ -109,7 +110,7 @@ export class CopyProgress {
     const awaited = copying.length > 0 ? copying : without(partition.replicas, partition.isr);
     const offline = awaited.find((id) => !image.cluster.isActive(id));
     if (offline !== undefined) return explain.blocked(cause, { obstacle: 'broker-unavailable', brokerId: offline });
-    const stalled = copying.find((id) => now - (this.#progressAt.get(id) ?? now) >= settleMs);
+    const stalled = copying.find((id) => !this.#advancingBrokers.has(id));
     return stalled === undefined ? undefined : explain.stalled(stalled, throttle);
   }
 }

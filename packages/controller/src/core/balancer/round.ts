@@ -52,11 +52,11 @@ function* plan(
   inputSteps: ReturnType<typeof planInputOf>,
 ): Stepped<Planned> {
   const input = yield* inputSteps;
-  const result = yield* planMoves(input);
+  const result = yield* planMoves({ ...input, isIncremental: true });
   const inProgress = yield* movesInProgress(input);
   const isPaused = settings.current['balancer.mode'] === 'paused';
   progress.observe(isPaused ? [] : inProgress, now);
-  const facts = { image, now, throttle: balancerThrottle(image.balancer, settings.current) };
+  const facts = { image, throttle: balancerThrottle(image.balancer, settings.current) };
   onReport(
     yield* reportOf(inProgress, result, (partition) => (isPaused ? paused : progress.explain(partition, facts))),
   );
@@ -66,7 +66,11 @@ function* plan(
   const hasRebalanceWait = result.waits.some(({ cause }) => cause === 'rebalance');
   const isRebalanced = causes.rebalance !== undefined && copying.length + inProgress.length === 0 && !hasRebalanceWait;
   return {
-    starting: yield* withinWindows(copying, inProgress),
+    // A copy that does not catch up must not hold up the others.
+    starting: yield* withinWindows(
+      copying,
+      inProgress.filter((one) => progress.isAdvancing(one, now)),
+    ),
     reordering: isRebalanced ? result.moves : undefined,
     resizedTopics: yield* resizedTopicsOf(input.partitions),
   };
