@@ -226,6 +226,7 @@ groups:
             cluster:tidelog_findings{job="tidelog",cause=~"under-replicated|broker-fenced"} > 0
             unless on (kafka_cluster) last_over_time(ALERTS{alertstate="firing",tidelog_scope="node"}[2m])
             or min_over_time(cluster:tidelog_findings{job="tidelog",cause="stuck-reassignment"}[10m]) > 0
+            or tidelog_balancer_waits{job="tidelog",obstacle="stalled"} and tidelog_balancer_waits{job="tidelog",obstacle="stalled"} offset 10m
           )
         for: 5m
         labels: { severity: warning }

@@ -142,7 +142,7 @@ test('the layout for many cores survives the loss of a host, and a misplaced top
 
 test('the alerts select every cause that a node can detect, except notes', () => {
   const selected = Array.from(rules.matchAll(/cause=~?"([\w|-]+)"/g), ([, names = '']) => names.split('|')).flat();
-  // Only a client detects the first two. The alerts for the others use metrics that name the group or the error.
+  // Only a client detects the first. The alerts for the others use metrics that name the obstacle, group or error.
   const exempt = [
     'cannot-connect',
     'balancer-blocked',

@@ -126,6 +126,11 @@ function findings(instance: string, causes: readonly string[], values = lasting)
 /** Incidents with several findings. Each pages once if it harms clients, and otherwise not at all. */
 const incidents: readonly Scenario[] = [
   {
+    name: "the balancer's copies do not catch up",
+    series: { 'tidelog_balancer_waits{instance="a",cause="drain",obstacle="stalled"}': '_x5 1x34 stale' },
+    alerts: [{ alert: 'TidelogReplicasNotInSync', from: 20, until: 40 }],
+  },
+  {
     name: 'an isolated node makes no statement about the cluster',
     series: {
       ...findings('c', ['no-quorum', 'node-unresponsive', 'commit-stalled', 'backup-lag', 'group-stalled', 'unknown']),
