@@ -61,6 +61,9 @@ const commonOptions = {
   logLevel: 'warning',
 } satisfies BuildOptions;
 
+/** Bundled CommonJS libraries require Node's built-in modules. */
+const requireBanner = { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" };
+
 /** An esbuild plugin that makes the chunks use the running loader instead of a second copy. */
 export const externalLoader: Plugin = {
   name: 'external-loader',
@@ -85,6 +88,18 @@ export async function bundleCommand(to: string): Promise<void> {
   console.log(`${relative(root, to)}: ${files.length} files, ${Math.round(bytes / 1024)} KiB`);
 }
 
+/** Bundles the Helm chart's updater. Only the image has it, so that the npm package needs no Kubernetes client. */
+export async function bundleUpdater(to: string): Promise<void> {
+  const { metafile } = await build({
+    ...commonOptions,
+    entryPoints: ['packages/updater/src/main.ts'],
+    outfile: join(to, 'main.mjs'),
+    plugins: [builtins],
+    banner: requireBanner,
+  });
+  writeLicenses(to, [metafile]);
+}
+
 /** Builds the ES modules that Node loads itself. */
 async function buildModules(outdir: string): Promise<Metafile[]> {
   const loader = await build({
@@ -98,8 +113,7 @@ async function buildModules(outdir: string): Promise<Metafile[]> {
     entryPoints: workerEntryPoints,
     outdir,
     plugins: [builtins],
-    // Bundled CommonJS libraries require Node's built-in modules.
-    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+    banner: requireBanner,
   });
   return [loader.metafile, workers.metafile];
 }

@@ -19,7 +19,7 @@ wait_until_healthy() {
 
 wait_until_healthy
 [[ $(inside tidelog --version) == *"$version"* ]] || fail "the version is not $version"
-for file in /app/LICENSE /app/dist/bundle/THIRD-PARTY-LICENSES.txt; do
+for file in /app/LICENSE /app/{dist/bundle,updater}/THIRD-PARTY-LICENSES.txt; do
   inside test -s "$file" || fail "$file is missing"
 done
 inside tidelog produce hello 'hello, world' || fail 'the broker did not accept a record'
