@@ -1,12 +1,20 @@
 name: Kubernetes
 on:
   pull_request:
-    paths: ['deploy/**', 'test/conformance/src/**kubernetes*', '.github/actions/kind/**']
+    paths: ['deploy/**', 'packages/updater/**', 'test/conformance/src/**kubernetes**', '.github/actions/kind/**']
   workflow_dispatch:
 permissions: { contents: read }
 
 jobs:
   kind:
+    strategy:
+      fail-fast: false
+      matrix:
+        filters:
+          - helm.long kubernetes-checks
+          - kubernetes-upgrades
+          - kubernetes-security
+          - kubernetes-scaling
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -16,4 +24,4 @@ jobs:
         with: { node-version: 24, package-manager-cache: false }
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       - uses: ./.github/actions/kind
-      - run: npm run test:all -- long helm.long kubernetes.long
+      - run: npm run test:all -- long ${{ matrix.filters }}

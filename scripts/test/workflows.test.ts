@@ -69,7 +69,15 @@ test('the nightly jobs run each test of test:all once', () => {
 
 test.each([
   ['release/packages', ['arm64.long.ts', 'packages.long.ts', 'release.long.ts']],
-  ['kubernetes/kind', ['helm.long.ts', 'kubernetes.long.ts']],
+  [
+    'kubernetes/kind',
+    [
+      'helm.long.ts',
+      ...filesOf('long', ['src/kubernetes/'])
+        .map((file) => basename(file))
+        .sort(),
+    ],
+  ],
 ])('%s runs only the long tests whose tools it installs', (job, files) => {
   expect(testsOf(job).map((file) => basename(file))).toEqual(files);
 });

@@ -1,10 +1,10 @@
 name: kind
-description: Starts a Kubernetes cluster with the Tidelog image, for the Kubernetes tests.
+description: Starts a Kubernetes cluster with three workers and the Tidelog image, for the Kubernetes tests.
 runs:
   using: composite
   steps:
     - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
-      with: { cluster_name: kind }
+      with: { cluster_name: kind, config: .github/actions/kind/cluster.yml }
     - shell: bash
       run: |
         docker build -f deploy/Dockerfile -t tidelog:local .

@@ -195,13 +195,23 @@ upgradeCheck:
     limits:
       memory: 512Mi
 
+# The Deployment that replaces outdated pods in a safe order; see "Upgrades" in README.md.
+updater:
+  # Requires the permission to create a Role. A single node has no updater.
+  enabled: true
+  podAnnotations: {}
+  resources:
+    requests:
+      cpu: 10m
+      memory: 128Mi
+    limits:
+      memory: 256Mi
+
 pdb:
   # Allows one eviction at a time, and none for a single node.
   create: true
-updateStrategy:
-  type: RollingUpdate
-# A pod waits until it is safe to stop, but reserves the last 90 seconds for its controlled shutdown.
-terminationGracePeriodSeconds: 600
+# The time for a node's controlled shutdown.
+terminationGracePeriodSeconds: 90
 
 # `enabled: false` removes a probe, and a handler such as `exec` replaces the default. /healthz also responds during
 # log recovery.

@@ -39,8 +39,8 @@ Kubernetes rejects is partly applied. An upgrade that fails here changes nothing
 {{- define "tidelog.checkRunningNodes" -}}
 {{- $sasl := .Values.sasl }}
 {{- $allowed := concat .Values.authorization.superUsers (list (print "User:" $sasl.nodeUser) (print "User:" $sasl.standbyNodeUser)) }}
-{{- /* The highest pod restarts first, so no restarted node has to accept it. */}}
-{{- range $id := until (ternary 0 (int (sub .Values.replicas 1)) (empty $sasl.secretName)) }}
+{{- $hasPeers := gt (int .Values.replicas) 1 }}
+{{- range $id := until (ternary (int .Values.replicas) 0 (and $hasPeers (not (empty $sasl.secretName)))) }}
 {{- $name := printf "%s-%d" (include "tidelog.name" $) $id }}
 {{- $pod := lookup "v1" "Pod" $.Release.Namespace $name }}
 {{- $isReady := false }}

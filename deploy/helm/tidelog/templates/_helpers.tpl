@@ -21,6 +21,16 @@ app.kubernetes.io/name: {{ include "tidelog.appName" . }}-check
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/* Changes whenever the chart's version or one of its values changes. */}}
+{{- define "tidelog.valuesHash" -}}
+{{ list .Values .Chart.Version .Chart.AppVersion | toJson | sha256sum | trunc 8 }}
+{{- end }}
+
+{{/* Empty if Kubernetes replaces the pods itself. A single pod has no order to get wrong. */}}
+{{- define "tidelog.hasUpdater" -}}
+{{ if and .Values.updater.enabled (gt (int .Values.replicas) 1) }}true{{ end }}
+{{- end }}
+
 {{/* The metadata of a resource. Takes .root, and optionally .name, .namespace, .labels and .annotations. */}}
 {{- define "tidelog.metadata" -}}
 {{- $root := .root }}

@@ -3,18 +3,22 @@
 {{- $container := include "tidelog.container" (dict "root" . "pod" "$(POD_NAME)") }}
 {{- $ownPods := dict "matchLabels" (include "tidelog.selector" . | fromYaml) }}
 {{- $racks := .Values.rackAwareness }}
+{{- $annotations := dict "tidelog/values-hash" (include "tidelog.valuesHash" .) }}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "tidelog.metadata" (dict "root" .) | nindent 2 }}
+metadata: {{- include "tidelog.metadata" (dict "root" . "annotations" $annotations) | nindent 2 }}
 spec:
   serviceName: {{ include "tidelog.name" . }}-nodes
   replicas: {{ .Values.replicas }}
   # Start all pods at once, because none becomes ready without a quorum, and the first start needs all controllers.
   podManagementPolicy: Parallel
+  {{- if include "tidelog.hasUpdater" . }}
+  updateStrategy: { type: OnDelete }
+  {{- else }}
   # Without a partition, a pod that is lost during an update would be recreated from the old revision, whose ConfigMap a
   # rollback deletes.
-  {{- $partition := ternary (dict "rollingUpdate" (dict "partition" 0)) dict (eq .Values.updateStrategy.type "RollingUpdate") }}
-  updateStrategy: {{- mergeOverwrite $partition .Values.updateStrategy | toYaml | nindent 4 }}
+  updateStrategy: { type: RollingUpdate, rollingUpdate: { partition: 0 } }
+  {{- end }}
   selector: {{- toYaml $ownPods | nindent 4 }}
   template:
     metadata:
@@ -108,17 +112,6 @@ spec:
           {{- $handler := ternary (dict "httpGet" (dict "path" $path "port" "http")) dict (empty (pick $given "exec" "tcpSocket" "grpc")) }}
           {{ $probe }}: {{- mergeOverwrite $handler (omit $given "enabled") | toYaml | nindent 12 }}
           {{- end }}
-          {{- end }}
-          {{- if gt (int .Values.replicas) 1 }}
-          # Rolling updates and "kubectl delete" ignore the disruption budget, so the pod checks for itself. The sleep
-          # lets pods that are deleted together finish their checks before the first one stops.
-          lifecycle:
-            preStop:
-              exec:
-                command:
-                  - bash
-                  - -c
-                  - tidelog brokers can-stop "${POD_NAME##*-}" --timeout 10s --wait {{ sub .Values.terminationGracePeriodSeconds 90 | max 0 }}s && sleep 3
           {{- end }}
         {{- with .Values.sidecars }}
         {{- toYaml . | nindent 8 }}

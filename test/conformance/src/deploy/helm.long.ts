@@ -103,6 +103,7 @@ test.each([
   ['alerts and dashboards', documented('Monitoring')],
   ['tiered storage', documented('Tiered storage and backup')],
   ['a restore from a bucket', restoring],
+  ['no updater', documented('Without the updater')],
   ['all features', secured],
   ['a single node with mutual TLS', mutualTls],
   [
@@ -183,6 +184,17 @@ test('adding brokers does not restart the existing pods or change their settings
   const find = (manifests: Manifest[], kind: string): Manifest => must(manifests.find((one) => one.kind === kind));
   expect(find(five, 'StatefulSet').spec).toEqual({ ...find(three, 'StatefulSet').spec, replicas: 5 });
   expect(find(five, 'ConfigMap').data).toMatchObject(must(find(three, 'ConfigMap').data));
+});
+
+test.for([
+  [{}, 'OnDelete', ['Deployment', 'Role', 'RoleBinding']],
+  [{ replicas: 1 }, 'RollingUpdate', []],
+  [{ updater: { enabled: false } }, 'RollingUpdate', []],
+] as const)('with %j, the update strategy is %s', requireHelm, async ([values, type, updaterKinds]) => {
+  const manifests = await render(values);
+  expect(manifests.find(({ kind }) => kind === 'StatefulSet')?.spec).toMatchObject({ updateStrategy: { type } });
+  const kinds = manifests.map(({ kind }) => kind).filter((kind) => /^(Deployment|Role)/.test(kind));
+  expect(kinds.sort()).toEqual(updaterKinds);
 });
 
 test("probes and the storage class follow Bitnami's conventions", requireHelm, async () => {

@@ -8,19 +8,28 @@ import { runProgram, type Run } from './run-program.ts';
  * Returns the code blocks between a heading and the next heading of any level.
  *
  * @param page The path of a Markdown file, relative to the repository.
+ */
+export function sectionBlocks(page: string, heading: string): { language: string; code: string }[] {
+  const headingOrBlock = /^#+ (.*)$|^( *)```(\w*)\n([\s\S]*?)^\2```$/gm;
+  const text = readFileSync(join(repositoryRoot, page), 'utf8');
+  const blocks = [];
+  let section: string | undefined;
+  for (const [, title, indent, language, code = ''] of text.matchAll(headingOrBlock)) {
+    section = title ?? section;
+    if (section === heading && language !== undefined)
+      blocks.push({ language, code: code.replaceAll(new RegExp(`^${indent}`, 'gm'), '') });
+  }
+  return blocks;
+}
+
+/**
+ * Returns those {@link sectionBlocks} that are in one language.
+ *
  * @throws Error if the section does not exist or has no block in that language.
  */
 export function codeBlocks(page: string, heading: string, language = 'sh'): [string, ...string[]] {
-  const headingOrBlock = /^#+ (.*)$|^( *)```(\w*)\n([\s\S]*?)^\2```$/gm;
-  const text = readFileSync(join(repositoryRoot, page), 'utf8');
-  const blocks: string[] = [];
-  let section: string | undefined;
-  for (const [, title, indent, blockLanguage, code = ''] of text.matchAll(headingOrBlock)) {
-    section = title ?? section;
-    if (section === heading && blockLanguage === language)
-      blocks.push(code.replaceAll(new RegExp(`^${indent}`, 'gm'), ''));
-  }
-  const [first, ...others] = blocks;
+  const blocks = sectionBlocks(page, heading).filter((block) => block.language === language);
+  const [first, ...others] = blocks.map(({ code }) => code);
   if (first === undefined) throw new Error(`${page} has no ${language} block under the heading "${heading}"`);
   return [first, ...others];
 }

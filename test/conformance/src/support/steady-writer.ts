@@ -1,6 +1,6 @@
 /** Continuously produces the numbers 0, 1, 2, ... round-robin to a topic's partitions until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Kafka, Producer } from '@tidelog/client';
+import type { Kafka, Producer, ProducerOptions } from '@tidelog/client';
 
 export interface SteadyWriterOptions {
   readonly kafka: Kafka;
@@ -10,6 +10,8 @@ export interface SteadyWriterOptions {
   readonly textOf?: (number: number) => string;
   /** Delay between batches, 50 ms by default. Increase it for slow consumers. */
   readonly pauseMs?: number;
+  /** The longest outage that the writer outlasts. Defaults to that of the producer. */
+  readonly deliveryTimeoutMs?: number;
 }
 
 const atOnce = 300;
@@ -18,19 +20,21 @@ export class SteadyWriter {
   /** Number of acknowledged records. */
   count = 0;
   readonly #done: Promise<void>;
+  readonly #producerOptions: ProducerOptions;
   #producer: Producer;
   #isStopped = false;
   #sentAt: number | undefined;
   #longestStallMs = 0;
 
   constructor(options: SteadyWriterOptions) {
-    this.#producer = producerOf(options.kafka);
+    this.#producerOptions = { lingerMs: 5, deliveryTimeoutMs: options.deliveryTimeoutMs };
+    this.#producer = options.kafka.producer(this.#producerOptions);
     this.#done = this.#run(options);
   }
 
   /** Switches to another client, like an application that is restarted with new settings. */
   moveTo(kafka: Kafka): void {
-    this.#producer = producerOf(kafka);
+    this.#producer = kafka.producer(this.#producerOptions);
   }
 
   /** Returns the longest wait for an acknowledgment since the previous call, including a wait that has not ended. */
@@ -61,10 +65,6 @@ export class SteadyWriter {
       await sleep(pauseMs);
     }
   }
-}
-
-function producerOf(kafka: Kafka): Producer {
-  return kafka.producer({ lingerMs: 5 });
 }
 
 /** Returns the expected content of each partition after `count` numbers were written. */

@@ -1,0 +1,61 @@
+/** Follows the scaling procedures of the Helm chart's README on a real Kubernetes cluster. */
+import { expect, test } from 'vitest';
+import { startLoad } from '../support/kubernetes-load.ts';
+import { KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+
+const greetings = 'consume greetings --from earliest --exit';
+
+test('a cluster grows to five brokers and shrinks to three under load', requireKubernetes, async () => {
+  await using release = new KubernetesRelease();
+  await release.install();
+  const load = await startLoad(release);
+  const before = await release.podIds();
+
+  await load.during('the growth to five brokers', () => release.follow('Adding brokers'));
+  await expect(release.upgrade('replicas=3')).rejects.toThrow(/broker 3 holds.*broker 4 holds/s);
+  await expect(release.shell('helm rollback tidelog 1 -n streaming')).rejects.toThrow('broker 3 holds');
+  // Helm leaves a rejected rollback pending.
+  await release.shell('helm rollback tidelog 2 -n streaming');
+  await load.during('the removal of two brokers', () => release.follow('Removing brokers'));
+
+  await poll(() => release.podIds()).toEqual(before);
+  expect(JSON.parse(await release.tidelog('brokers list --json')).brokers).toHaveLength(3);
+  await load.verify();
+});
+
+test(
+  'a single node with mutual TLS grows to three nodes, which survive the loss of its volume',
+  requireKubernetes,
+  async () => {
+    await using release = new KubernetesRelease({
+      replicas: 1,
+      tls: { secretName: 'tidelog-tls', clientAuth: 'required' },
+    });
+    await release.follow('Certificate');
+    await release.install();
+    expect(await release.tidelog(`${greetings} --group readers`)).toContain('hello, world');
+    await release.tidelog('consume greetings --share-group workers --timeout-ms 5000');
+    await expect(release.evict('tidelog-0')).rejects.toThrow('disruption budget');
+    await expect(release.upgrade('replicas=3')).rejects.toThrow('Growing from one node to three');
+
+    await release.follow('Growing from one node to three');
+    expect(await release.tidelog('configs describe __share_group_state')).toMatch(/min\.insync\.replicas\W+2/);
+    await poll(() => release.tidelog('brokers can-stop 0')).toBe('You can stop node 0.\n');
+    await release.kubectl('delete pvc/data-tidelog-0 pod/tidelog-0');
+    await release.waitUntilReady();
+    expect(await release.tidelog(greetings)).toContain('hello, world');
+    expect(await release.tidelog('groups describe readers')).toContain('greetings');
+  },
+);
+
+test('enlarging the volumes restarts no pod', requireKubernetes, async (context) => {
+  await using release = new KubernetesRelease();
+  await release.install();
+  const name = await release.kubectl('get pvc data-tidelog-0 -o jsonpath={.spec.storageClassName}');
+  const canExpand = await release.kubectl(`get storageclass ${name} -o jsonpath={.allowVolumeExpansion}`);
+  context.skip(canExpand !== 'true', `set allowVolumeExpansion in the storage class ${name}`);
+  const before = await release.podIds();
+  await release.follow('Enlarging volumes');
+  expect(await release.kubectl('get sts,pvc -o jsonpath={..requests.storage}')).toBe('50Gi 50Gi 50Gi 50Gi');
+  expect(await release.podIds()).toEqual(before);
+});
