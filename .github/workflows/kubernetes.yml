@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         filters:
-          - helm.long kubernetes-checks
+          - helm.long kubernetes-checks kubernetes-gitops
           - kubernetes-upgrades
           - kubernetes-security
           - kubernetes-scaling

@@ -44,7 +44,10 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The fields of a container that reads a node's settings. Its CLI connects to the bootstrap Service or to pod .pod. */}}
+{{/*
+The fields of a container that reads a node's settings. Its CLI connects to the bootstrap Service or to pod .pod.
+With .optional, the container starts even if a source of environment variables is missing.
+*/}}
 {{- define "tidelog.container" -}}
 {{- with .root }}
 {{- include "tidelog.image" . }}
@@ -65,10 +68,10 @@ env:
 {{- if or $secrets .Values.extraEnvVarsCM }}
 envFrom:
   {{- range $secrets }}
-  - secretRef: { name: {{ quote . }} }
+  - secretRef: { name: {{ quote . }}{{ if $.optional }}, optional: true{{ end }} }
   {{- end }}
   {{- with .Values.extraEnvVarsCM }}
-  - configMapRef: { name: {{ quote . }} }
+  - configMapRef: { name: {{ quote . }}{{ if $.optional }}, optional: true{{ end }} }
   {{- end }}
 {{- end }}
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}

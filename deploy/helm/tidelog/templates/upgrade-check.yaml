@@ -11,12 +11,16 @@
   "helm.sh/hook" (ternary "post-upgrade" (print "pre-" $operation) $checksRole)
   "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
   "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- /* A Job is immutable, so "kubectl apply" needs a new name for new values. */}}
+{{- $jobName := printf "%s-%s-%s" (trunc 45 $name) $operation (include "tidelog.valuesHash" $) }}
+{{- /* Argo CD renders an installation, but runs this Job before each sync, even before it has created the secrets. */}}
+{{- $mayPrecedeSecrets := and $.Release.IsInstall (eq $operation "upgrade") }}
 {{- with $ }}
 ---
 # Runs with the new image, settings and secrets.
 apiVersion: batch/v1
 kind: Job
-metadata: {{- include "tidelog.metadata" (dict "root" . "name" (printf "%s-%s-check" $name $operation) "annotations" $hook) | nindent 2 }}
+metadata: {{- include "tidelog.metadata" (dict "root" . "name" $jobName "annotations" $hook) | nindent 2 }}
 spec:
   backoffLimit: 0
   activeDeadlineSeconds: 240
@@ -40,7 +44,7 @@ spec:
       enableServiceLinks: true
       containers:
         - name: check
-          {{- include "tidelog.container" (dict "root" . "pod" (print $name "-0")) | nindent 10 }}
+          {{- include "tidelog.container" (dict "root" . "pod" (print $name "-0") "optional" $mayPrecedeSecrets) | nindent 10 }}
           resources: {{- toYaml .Values.upgradeCheck.resources | nindent 12 }}
           command: [bash, -ec]
           args:

@@ -197,6 +197,15 @@ test.for([
   expect(kinds.sort()).toEqual(updaterKinds);
 });
 
+test('the upgrade check requires its secrets, unless it can precede the installation', requireHelm, async () => {
+  const upgradeJob = async (...flags: string[]): Promise<string> => {
+    const text = await helm(['template', 'tidelog', ...flags], { extraEnvVarsSecret: 'variables' });
+    return must(text.split('\n---\n').find((manifest) => manifest.includes('hook: pre-upgrade')));
+  };
+  expect(await upgradeJob()).toContain('{ name: "variables", optional: true }');
+  expect(await upgradeJob('--is-upgrade')).toContain('{ name: "variables" }');
+});
+
 test("probes and the storage class follow Bitnami's conventions", requireHelm, async () => {
   const exec = { command: ['true'] };
   const values = { livenessProbe: { enabled: false }, readinessProbe: { exec }, storage: { className: '-' } };
