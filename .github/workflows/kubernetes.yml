@@ -14,7 +14,7 @@ jobs:
           - helm.long kubernetes-checks kubernetes-gitops
           - kubernetes-upgrades
           - kubernetes-security
-          - kubernetes-scaling
+          - kubernetes-recovery kubernetes-scaling
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:

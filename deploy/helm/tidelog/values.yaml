@@ -207,6 +207,11 @@ updater:
     limits:
       memory: 256Mi
 
+diagnosticMode:
+  # Starts the pods with their volumes, settings and secrets, but without the nodes, for offline commands such as
+  # "tidelog quorum recover". The pods stay unready. See "Lost majority" in README.md.
+  enabled: false
+
 pdb:
   # Allows one eviction at a time, and none for a single node.
   create: true

@@ -7,6 +7,7 @@ data:
   {{ include "tidelog.name" $ }}-{{ $id }}.properties: |
     {{- include "tidelog.nodeSettings" (dict "root" $ "id" $id) | nindent 4 }}
   {{- end }}
+  brokers: {{ until (int .Values.replicas) | join "," | quote }}
   client.properties: |
     {{- include "tidelog.clientSettings" . | nindent 4 }}
 

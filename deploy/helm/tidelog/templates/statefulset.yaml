@@ -3,6 +3,8 @@
 {{- $container := include "tidelog.container" (dict "root" . "pod" "$(POD_NAME)") }}
 {{- $ownPods := dict "matchLabels" (include "tidelog.selector" . | fromYaml) }}
 {{- $racks := .Values.rackAwareness }}
+{{- $isDiagnostic := .Values.diagnosticMode.enabled }}
+{{- $restores := and .Values.remoteStorage.restore.generation (not $isDiagnostic) }}
 {{- $annotations := dict "tidelog/values-hash" (include "tidelog.valuesHash" .) }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -47,7 +49,7 @@ spec:
           whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" $racks.enabled }}
           labelSelector: {{- toYaml $ownPods | nindent 12 }}
         {{- end }}
-      {{- if or .Values.initContainers $racks.enabled .Values.remoteStorage.restore.generation }}
+      {{- if or .Values.initContainers $racks.enabled $restores }}
       initContainers:
         {{- with .Values.initContainers }}
         {{- toYaml . | nindent 8 }}
@@ -67,15 +69,14 @@ spec:
             - { name: rack, mountPath: /etc/tidelog/rack }
             - { name: kubernetes-api, mountPath: /var/run/kubernetes, readOnly: true }
         {{- end }}
-        {{- if .Values.remoteStorage.restore.generation }}
+        {{- if $restores }}
         {{- if not .Values.remoteStorage.url }}{{ fail "remoteStorage.restore.generation requires remoteStorage.url" }}{{ end }}
         # The command restores on the first controller only, and only once.
         - name: restore
-          command: [tidelog]
+          # The list of brokers is in the ConfigMap, so that scaling does not change the pod template.
+          command: [bash, -c, 'exec tidelog restore --brokers="$(cat /etc/tidelog/config/brokers)" "$@"', restore]
           args:
-            - restore
             - --config=/etc/tidelog/config/$(POD_NAME).properties
-            - --brokers={{ until (int .Values.replicas) | join "," }}
             - --from-generation={{ .Values.remoteStorage.restore.generation }}
             {{- if .Values.remoteStorage.restore.readOnly }}
             - --force
@@ -91,8 +92,12 @@ spec:
       {{- end }}
       containers:
         - name: tidelog
+          {{- if $isDiagnostic }}
+          command: [bash, -c, 'trap exit TERM; sleep infinity & wait']
+          {{- else }}
           command: [tidelog]
           args: [server, '/etc/tidelog/config/$(POD_NAME).properties']
+          {{- end }}
           {{- $container | nindent 10 }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           ports:
@@ -108,7 +113,8 @@ spec:
             {{- end }}
           {{- range $probe, $path := dict "startupProbe" "/healthz" "livenessProbe" "/healthz" "readinessProbe" "/readyz" }}
           {{- $given := get $.Values $probe | default dict }}
-          {{- if dig "enabled" true $given }}
+          {{- /* In diagnostic mode, the failing readiness probe lets the updater replace all pods together afterward. */}}
+          {{- if and (dig "enabled" true $given) (or (not $isDiagnostic) (eq $probe "readinessProbe")) }}
           {{- $handler := ternary (dict "httpGet" (dict "path" $path "port" "http")) dict (empty (pick $given "exec" "tcpSocket" "grpc")) }}
           {{ $probe }}: {{- mergeOverwrite $handler (omit $given "enabled") | toYaml | nindent 12 }}
           {{- end }}

@@ -104,6 +104,7 @@ test.each([
   ['tiered storage', documented('Tiered storage and backup')],
   ['a restore from a bucket', restoring],
   ['no updater', documented('Without the updater')],
+  ['diagnostic mode', { diagnosticMode: { enabled: true } }],
   ['all features', secured],
   ['a single node with mutual TLS', mutualTls],
   [
@@ -179,11 +180,11 @@ test.each([
   await expect(render(values)).rejects.toThrow(message);
 });
 
-test('adding brokers does not restart the existing pods or change their settings', requireHelm, async () => {
-  const [three, five] = [await render({ replicas: 3 }), await render({ replicas: 5 })];
+test.for([{}, restoring])('adding brokers to %j changes no pod and no settings', requireHelm, async (values) => {
+  const [three, five] = [await render({ ...values, replicas: 3 }), await render({ ...values, replicas: 5 })];
   const find = (manifests: Manifest[], kind: string): Manifest => must(manifests.find((one) => one.kind === kind));
   expect(find(five, 'StatefulSet').spec).toEqual({ ...find(three, 'StatefulSet').spec, replicas: 5 });
-  expect(find(five, 'ConfigMap').data).toMatchObject(must(find(three, 'ConfigMap').data));
+  expect(find(five, 'ConfigMap').data).toMatchObject({ ...find(three, 'ConfigMap').data, brokers: '0,1,2,3,4' });
 });
 
 test.for([
@@ -272,9 +273,7 @@ test('the restore and the node get the settings and credentials of the bucket', 
   const envFrom = [{ secretRef: { name: 'credentials' } }];
   expect(manifests.find(({ kind }) => kind === 'StatefulSet')?.spec?.template?.spec).toMatchObject({
     serviceAccountName: 'tidelog',
-    initContainers: [
-      { envFrom, args: expect.arrayContaining(['restore', '--brokers=0,1,2', '--from-generation=1', '--force']) },
-    ],
+    initContainers: [{ envFrom, args: expect.arrayContaining(['--from-generation=1', '--force']) }],
     containers: [{ envFrom }],
   });
   expect(manifests.find(({ kind }) => kind === 'ConfigMap')?.data?.['tidelog-0.properties']).toContain(
