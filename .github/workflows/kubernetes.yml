@@ -11,7 +11,7 @@ jobs:
       fail-fast: false
       matrix:
         filters:
-          - helm.long kubernetes-checks kubernetes-gitops
+          - helm.long kubernetes-checks kubernetes-gitops kubernetes-nodes
           - kubernetes-upgrades
           - kubernetes-security
           - kubernetes-recovery kubernetes-scaling

@@ -16,3 +16,5 @@ runs:
         kubectl -n kube-system rollout status deployment/coredns
         echo "KUBECONFIG=$HOME/.kube/config" >>"$GITHUB_ENV"
         echo TIDELOG_KUBERNETES_IMAGE=tidelog:local >>"$GITHUB_ENV"
+        echo 'TIDELOG_KUBERNETES_KILL_NODE=docker kill' >>"$GITHUB_ENV"
+        echo 'TIDELOG_KUBERNETES_START_NODE=docker start' >>"$GITHUB_ENV"
