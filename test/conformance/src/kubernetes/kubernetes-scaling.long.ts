@@ -5,20 +5,46 @@ import { KubernetesRelease, poll, requireKubernetes } from '../support/kubernete
 
 const greetings = 'consume greetings --from earliest --exit';
 
-test('a cluster grows to five brokers and shrinks to three under load', requireKubernetes, async () => {
-  await using release = new KubernetesRelease();
+/** Returns the number of replicas of the load's topic on each broker. */
+async function replicaCounts(release: KubernetesRelease): Promise<Record<string, number>> {
+  const [{ partitions }] = JSON.parse(await release.tidelog('topics describe load --json')) as [
+    { partitions: { replicas: number[] }[] },
+  ];
+  const byBroker = Map.groupBy(
+    partitions.flatMap(({ replicas }) => replicas),
+    String,
+  );
+  return Object.fromEntries([...byBroker].map(([id, replicas]) => [id, replicas.length]));
+}
+
+test('a cluster grows to five brokers in one step, and shrinks to three in two', requireKubernetes, async () => {
+  // The result must not depend on how full this machine's disk is.
+  await using release = new KubernetesRelease({ config: { 'balancer.max.disk.usage.percent': -1 } });
   await release.install();
   const load = await startLoad(release);
   const before = await release.podIds();
 
-  await load.during('the growth to five brokers', () => release.follow('Adding brokers'));
+  await load.during('the growth to five brokers', async () => {
+    await release.follow('Adding brokers');
+    const share = expect.toSatisfy((count) => Math.abs(Number(count) - 9) <= 1);
+    await poll(() => replicaCounts(release)).toEqual({ 0: share, 1: share, 2: share, 3: share, 4: share });
+    await poll(() => release.tidelog('balancer status')).toContain('No replicas need to move');
+  });
   await expect(release.upgrade('replicas=3')).rejects.toThrow(/broker 3 holds.*broker 4 holds/s);
   await expect(release.shell('helm rollback tidelog 1 -n streaming')).rejects.toThrow('broker 3 holds');
   // Helm leaves a rejected rollback pending.
   await release.shell('helm rollback tidelog 2 -n streaming');
-  await load.during('the removal of two brokers', () => release.follow('Removing brokers'));
+  await expect(release.follow('Removing brokers', { block: 3 })).rejects.toThrow('broker 3 holds');
 
+  await load.during('the removal of two brokers', () => release.follow('Removing brokers'));
   await poll(() => release.podIds()).toEqual(before);
+  expect(await replicaCounts(release)).toEqual({ 0: 15, 1: 15, 2: 15 });
+  expect(await release.kubectl('get pvc -o name')).toMatch(/data-tidelog-3.*data-tidelog-4/s);
+  // The command fails while a registered broker is down.
+  await poll(() => release.tidelog('doctor || true')).toMatch(/unregister --id 3.*--broker 3 --delete-config/s);
+
+  await release.follow('Cleaning up removed brokers');
+  await poll(() => release.tidelog('doctor')).not.toContain('unregister');
   expect(JSON.parse(await release.tidelog('brokers list --json')).brokers).toHaveLength(3);
   await load.verify();
 });
