@@ -8,6 +8,7 @@ const states = {
   oldDown: { kind: 'unready', isOutdated: true, since: now - downAfterMs },
   oldLongDown: { kind: 'unready', isOutdated: true, since: 0 },
   new: { kind: 'ready', isOutdated: false, since: 0 },
+  newStarting: { kind: 'unready', isOutdated: false, since: now },
   newDown: { kind: 'unready', isOutdated: false, since: 0 },
   absent: { kind: 'absent' },
 } as const;
@@ -54,7 +55,15 @@ test('without a quorum, all pods that are down are replaced together', () => {
 });
 
 test('without a quorum, the update does not wait for a pod that cannot become ready alone', () => {
-  expect(planOf('oldDown', 'absent', 'newDown')).toBe('delete pod-0');
+  expect(planOf('oldDown', 'absent', 'newStarting')).toBe('delete pod-0');
+});
+
+test('a template that failed while the quorum worked does not spread when the quorum is lost', () => {
+  expect(planOf('oldDown', 'oldDown', 'newDown')).toMatch(/^wait for pod-2/);
+});
+
+test('a rollback repairs the faulty pod after the quorum was lost', () => {
+  expect(planOf('newStarting', 'newStarting', 'oldLongDown')).toBe('delete pod-2');
 });
 
 test('with a quorum, only the pod that has been down the longest is replaced', () => {

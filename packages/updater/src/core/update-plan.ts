@@ -44,7 +44,11 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
 
   // Without a ready pod, there is no quorum to protect, and a single repaired pod could not form one.
   const hasQuorum = pods.some(({ kind }) => kind === 'ready');
-  if (!hasQuorum && down.length > 0) return { kind: 'delete', pods: down };
+  // But a new pod that was unready while an old one still worked suggests a faulty template, which must not spread.
+  const isSuspect = (old: PresentPod): boolean =>
+    pods.some((pod) => pod.kind === 'unready' && !pod.isOutdated && pod.since < old.since);
+  const repairable = down.filter((pod) => !isSuspect(pod));
+  if (!hasQuorum && repairable.length > 0) return { kind: 'delete', pods: repairable };
 
   // Otherwise, replace one pod at a time, so that a faulty template takes down only one.
   for (const pod of pods) {
