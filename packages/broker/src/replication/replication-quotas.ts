@@ -11,6 +11,7 @@ import {
   resourceOfKey,
   type MetadataDelta,
   type MetadataImage,
+  type ReassignmentCause,
 } from '@tidelog/metadata';
 import type { Replica } from './replica.ts';
 
@@ -68,7 +69,7 @@ export class ReplicationQuotas {
     const { clock, settings } = this.#options;
     const isListed = this.#isListed(side, replica) && !replica.inSyncReplicas.includes(followerId);
     if (isListed && this.#isExceeded(side)) return Infinity;
-    if (!this.#isBalancerCopy(replica, followerId) || replica.waitsFor(followerId)) return 0;
+    if (this.#causeOfCopy(replica, followerId) === undefined || replica.waitsFor(followerId)) return 0;
     if (settings.current['balancer.mode'] === 'paused') return Infinity;
     return this.#balancerBuckets[side].throttleMs(clock.monotonic());
   }
@@ -76,8 +77,11 @@ export class ReplicationQuotas {
   /** Records the bytes that a follower has fetched. Bytes to which no quota applies are ignored. */
   record(side: ReplicationSide, replica: Replica, followerId: number, bytes: number): void {
     const { clock, settings, image } = this.#options;
-    if (this.#isBalancerCopy(replica, followerId))
-      this.#balancerBuckets[side].take(bytes, balancerThrottle(image().balancer, settings.current), clock.monotonic());
+    const cause = this.#causeOfCopy(replica, followerId);
+    if (cause !== undefined) {
+      const rate = balancerThrottle(image().balancer, settings.current, cause);
+      this.#balancerBuckets[side].take(bytes, rate, clock.monotonic());
+    }
     if (this.#isListed(side, replica)) this.#measured[side].record(bytes, clock.monotonic());
   }
 
@@ -94,11 +98,12 @@ export class ReplicationQuotas {
     return throttled !== undefined && (throttled === 'all' || throttled.has(partition));
   }
 
-  #isBalancerCopy({ topicId, partition, core }: Replica, followerId: number): boolean {
+  /** Returns undefined unless the balancer is copying the partition to the follower. */
+  #causeOfCopy({ topicId, partition, core }: Replica, followerId: number): ReassignmentCause | undefined {
     // This spares ordinary replication the lookup in the image.
-    if (core.assignment?.addingReplicas?.includes(followerId) !== true) return false;
+    if (core.assignment?.addingReplicas?.includes(followerId) !== true) return undefined;
     const current = this.#options.image().topics.partition(topicId, partition);
-    return current !== undefined && isBalancerCopying(current, followerId);
+    return current !== undefined && isBalancerCopying(current, followerId) ? current.cause : undefined;
   }
 
   #onTopicConfigs(image: MetadataImage, topic: string): void {

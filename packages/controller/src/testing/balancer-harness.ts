@@ -29,7 +29,7 @@ interface ModelLog {
 }
 
 interface ModelBroker {
-  readonly volumes: ReadonlyMap<Uuid, ModelVolume>;
+  readonly volumes: Map<Uuid, ModelVolume>;
   readonly logs: Map<string, ModelLog>;
   deleted: ModelLog[];
   rack: string | null;
@@ -67,8 +67,6 @@ export class BalancerHarness extends CoreHarness {
   balancer = new Balancer(this.now);
   /** The rate of each copy. */
   bytesPerSecond = Infinity;
-  /** The partitions, as `topic-index`, whose copies never advance. */
-  readonly stuck = new Set<string>();
   /** Runs once, after the next round has taken the metadata image that it plans from. */
   duringRound: (() => void) | undefined;
   /** The number of new replicas that moves have started. */
@@ -141,6 +139,14 @@ export class BalancerHarness extends CoreHarness {
       this.sessions.expire(id, 'connectionRefused', this.now);
     }
     for (let stale; (stale = decideFenceStaleBroker(this.context)) !== undefined;) this.apply(stale.records);
+  }
+
+  failDirectory(brokerId: number, directoryId: Uuid): void {
+    const { volumes, logs } = must(this.#brokers.get(brokerId));
+    volumes.delete(directoryId);
+    // The broker does not recreate these logs while their replicas stay assigned to the directory.
+    for (const log of logs.values()) if (log.directoryId === directoryId) log.bytes = 0;
+    this.heartbeat(brokerId, { offlineLogDirs: [directoryId] });
   }
 
   /** Creates a topic whose partitions have these sizes. */
@@ -231,8 +237,7 @@ export class BalancerHarness extends CoreHarness {
       });
       const before = log.bytes;
       if (isr.includes(id)) log.bytes = bytes;
-      else if (leader >= 0 && !this.stuck.has(`${topic.name}-${partitionId}`))
-        log.bytes = Math.min(bytes, log.bytes + this.bytesPerSecond);
+      else if (leader >= 0) log.bytes = Math.min(bytes, log.bytes + this.bytesPerSecond);
       if (addingReplicas.includes(id) && log.bytes > before)
         this.highestUsage = Math.max(this.highestUsage, this.usageOf(must(broker.volumes.get(log.directoryId))));
       if (log.bytes === bytes && (!isr.includes(id) || directories[position] !== log.directoryId))

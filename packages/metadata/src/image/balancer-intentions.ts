@@ -16,9 +16,17 @@ export const noIntentions: BalancerIntentions = {
   cancellations: 0,
 };
 
-/** Returns the bytes per second at which each broker may send, and receive, the balancer's new replicas. */
-export function balancerThrottle({ throttle }: BalancerIntentions, settings: BrokerSettings): number {
-  return throttle > 0 ? throttle : settings['balancer.throttled.rate'];
+/**
+ * Returns the bytes per second at which each broker may send, and receive, the balancer's new replicas. The throttle
+ * of a request does not slow a repair.
+ */
+export function balancerThrottle(
+  { throttle }: BalancerIntentions,
+  settings: BrokerSettings,
+  cause?: ReassignmentCause,
+): number {
+  const isRepair = cause === ReassignmentCause.LOST_BROKER || cause === ReassignmentCause.DISK_USAGE;
+  return throttle > 0 && !isRepair ? throttle : settings['balancer.throttled.rate'];
 }
 
 export function isReassigning(partition: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>): boolean {

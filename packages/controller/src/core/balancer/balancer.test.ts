@@ -262,11 +262,13 @@ describe('a drain', () => {
     const harness = cluster(5);
     harness.addTopic('u', [mebibyte], { assignments: [[1]] });
     harness.bytesPerSecond = 0;
-    reassign(harness, 'u', 0, [5]);
+    reassign(harness, 'u', 0, [2, 3, 5]);
     harness.kill(5);
     harness.request({ drainBrokers: [5] });
     harness.run(10);
-    expect(harness.partition('u').replicas).not.toContain(5);
+    harness.bytesPerSecond = Infinity;
+    harness.run(10);
+    expect(harness.partition('u').replicas).toEqual([2, 3, expect.toBeOneOf([1, 4])]);
   });
 
   test('of a new replica that is in sync leaves no extra replica after a cancellation', () => {
@@ -278,7 +280,7 @@ describe('a drain', () => {
     harness.request({ drainBrokers: [4] });
     harness.bytesPerSecond = 0;
     harness.run(10);
-    harness.request({ cancelAll: true });
+    reassign(harness, 'u', 0, null);
     expect(sorted(harness.partition('u').replicas)).toEqual([1, 2, 3]);
   });
 
@@ -348,14 +350,28 @@ describe('a drain', () => {
     expect(harness.state.image.balancer).toEqual({ ...noIntentions, cancellations: 1 });
   });
 
-  test('continues with the other partitions if one cannot catch up', () => {
+  test('starts no more copies while one is stalled, because they would share its rate', () => {
     const harness = new BalancerHarness();
     for (const id of [1, 2]) harness.start(id);
     harness.addTopic('t', equalSizes(5, 2 ** 31), { assignments: range(5).map(() => [1]) });
-    harness.stuck.add('t-0');
     harness.request({ drainBrokers: [1] });
-    harness.run(120);
-    expect([harness.replicasOn(1), ...harness.waits]).toEqual([1, 'drain: stalled']);
+    startSlowly(harness);
+    harness.run(300);
+    expect([harness.moving.length, ...harness.waits]).toEqual([1, 'drain: stalled']);
+  });
+
+  test('chooses another log directory if that of a new replica fails', () => {
+    const harness = new BalancerHarness();
+    harness.start(1);
+    harness.start(2, { volumes: [volume('first'), volume('second')] });
+    harness.addTopic('t', [mebibyte], { assignments: [[1]] });
+    harness.request({ drainBrokers: [1] });
+    startSlowly(harness);
+    const [failed] = harness.partition('t').directories;
+    harness.failDirectory(2, must(failed));
+    harness.run(30);
+    expect(harness.partition('t').addingReplicas).toEqual([2]);
+    expect(harness.partition('t').directories).not.toContain(failed);
   });
 
   test('starts no move if it was canceled while its round was planning', () => {

@@ -85,7 +85,7 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
         'not return.'
       );
     case 'settling':
-      return `Broker ${brokerId} has yet to remove deleted logs (file.delete.delay.ms), whose space may allow more moves.`;
+      return `Broker ${brokerId} has yet to free the space of its deleted logs (file.delete.delay.ms).`;
     case 'replica-limit':
       return `Broker ${brokerId} has the maximum number of replicas. Raise its memory or add a broker.`;
     case 'no-leader':

@@ -1,11 +1,19 @@
 /** Starts and cancels the balancer's reassignments. */
 import { getOrCreate, must, type Uuid } from '@tidelog/base';
-import type { BalancerIntentions, PartitionChangeRecord, PartitionImage, TopicImage } from '@tidelog/metadata';
+import {
+  DirectoryId,
+  isReassigning,
+  type BalancerIntentions,
+  type PartitionChangeRecord,
+  type PartitionImage,
+  type TopicImage,
+} from '@tidelog/metadata';
 import type { Move } from '@tidelog/metadata/planner';
 import type { MoveCause } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
 import { changesPerBatch, type DecisionContext } from '../decision.ts';
 import { reassignmentTarget } from '../decisions/alter-partition-reassignments.ts';
+import { isReservedDirectory } from '../directories.ts';
 import { without } from '../lists.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
@@ -22,7 +30,8 @@ export function changesBrokers({ partition, replicas, newReplicas }: PlannedMove
 
 /**
  * Limits what each broker copies at a time, so that partitions complete one after another, and later rounds can plan
- * with newer sizes. Each cause has its own limits, so that a stalled move does not delay a repair.
+ * with newer sizes. A stalled copy keeps its place, because more copies would only share its rate. Each cause has its
+ * own limits, so that it does not delay a repair.
  */
 export class CopyWindows {
   static readonly #max = { replicas: 250, bytes: 2 ** 30 };
@@ -62,7 +71,8 @@ export function startMove(context: DecisionContext, move: PlannedMove): Partitio
   const target = {
     ...targetOf(context, { topic, partition }, move.replicas),
     directories,
-    cause: storedCauses[move.cause],
+    // A redirected move keeps its cause, which still decides whether it is canceled.
+    ...(!isReassigning(partition) && { cause: storedCauses[move.cause] }),
     ...(move.cause === 'rebalance' && { isManual: false }),
   };
   return planChange(context, { topic, partitionId, partition, target, election: 'online' });
@@ -92,7 +102,7 @@ export interface Cancellations {
   readonly hasMoves: boolean;
 }
 
-/** Cancels the moves whose cause is gone under these intentions, and those whose target disk has reached the limit. */
+/** Cancels the moves whose cause is gone under these intentions, and those whose target disk is full or has failed. */
 export function cancelMoves(context: DecisionContext, intentions: BalancerIntentions): Cancellations {
   const records: PartitionChangeRecord[] = [];
   const reasons = new Set<string>();
@@ -104,7 +114,7 @@ export function cancelMoves(context: DecisionContext, intentions: BalancerIntent
       hasMoves = true;
       const reason =
         whyObsolete(context, intentions, { partition, isResized: resized.has(topic.id) }) ??
-        whyFull(context, partition);
+        whyTargetUnusable(context, partition);
       if (reason === undefined || !canDrop(context, { topic, partition }, partition.addingReplicas)) continue;
       const { addingReplicas } = partition;
       const replicas = without(partition.replicas, addingReplicas);
@@ -142,9 +152,12 @@ function whyObsolete(
   }
 }
 
-function whyFull(context: DecisionContext, partition: PartitionImage): string | undefined {
+function whyTargetUnusable(context: DecisionContext, partition: PartitionImage): string | undefined {
   for (const brokerId of without(partition.addingReplicas, partition.isr)) {
-    const directoryId = partition.directories[partition.replicas.indexOf(brokerId)];
+    const directoryId = must(partition.directories[partition.replicas.indexOf(brokerId)]);
+    const logDirs = context.image.cluster.broker(brokerId)?.logDirs ?? [];
+    if (directoryId === DirectoryId.LOST || !(isReservedDirectory(directoryId) || logDirs.includes(directoryId)))
+      return `a log directory of broker ${brokerId} has failed`;
     if (latestUsage(context, { brokerId, directoryId, extraBytes: 0 }) >= diskLimits(context).cancel)
       return `the disk of broker ${brokerId} has reached balancer.max.disk.usage.percent`;
   }
@@ -154,7 +167,7 @@ function whyFull(context: DecisionContext, partition: PartitionImage): string | 
 /** A replica on a full disk has a reserved directory ID, so the broker's fullest directory stands in for it. */
 function latestUsage(
   { sessions }: DecisionContext,
-  { brokerId, directoryId, extraBytes }: { brokerId: number; directoryId: Uuid | undefined; extraBytes: number },
+  { brokerId, directoryId, extraBytes }: { brokerId: number; directoryId: Uuid; extraBytes: number },
 ): number {
   const all = sessions.storage.logDirsOf(brokerId);
   const known = all.filter((directory) => directory.directoryId === directoryId);

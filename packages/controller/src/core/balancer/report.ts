@@ -85,17 +85,15 @@ export class CopyProgress {
     this.#advancingBrokers = new Set();
     for (const partition of inProgress) {
       const { image, missingBytes } = partition;
-      const key = partitionKey(partition.topicId, partition.partition);
+      // A redirected move starts over.
+      const key = `${partitionKey(partition.topicId, partition.partition)} to ${image.addingReplicas.join()}`;
       const known = before.get(key);
       const hasAdvanced = known === undefined || missingBytes < known.leastMissing;
-      this.#copies.set(key, hasAdvanced ? { leastMissing: missingBytes, advancedAt: now } : known);
-      if (!this.isAdvancing(partition, now)) continue;
+      const copy = hasAdvanced ? { leastMissing: missingBytes, advancedAt: now } : known;
+      this.#copies.set(key, copy);
+      if (now - copy.advancedAt >= settleMs) continue;
       for (const id of without(image.addingReplicas, image.isr)) this.#advancingBrokers.add(id);
     }
-  }
-
-  isAdvancing({ topicId, partition }: PartitionToPlan, now: Millis): boolean {
-    return now - (this.#copies.get(partitionKey(topicId, partition))?.advancedAt ?? now) < settleMs;
   }
 
   /** Explains why a move in progress does not complete. Returns undefined if it advances. */

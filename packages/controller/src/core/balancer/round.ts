@@ -66,11 +66,7 @@ function* plan(
   const hasRebalanceWait = result.waits.some(({ cause }) => cause === 'rebalance');
   const isRebalanced = causes.rebalance !== undefined && copying.length + inProgress.length === 0 && !hasRebalanceWait;
   return {
-    // A copy that does not catch up must not hold up the others.
-    starting: yield* withinWindows(
-      copying,
-      inProgress.filter((one) => progress.isAdvancing(one, now)),
-    ),
+    starting: yield* withinWindows(copying, inProgress),
     reordering: isRebalanced ? result.moves : undefined,
     resizedTopics: yield* resizedTopicsOf(input.partitions),
   };
