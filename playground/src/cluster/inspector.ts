@@ -118,8 +118,12 @@ function roleOf(replica: Replica | undefined, { leader }: PartitionImage): Repli
 /** Returns undefined while the broker is replacing one of the log's files. */
 function readRecords({ volume: { disk } }: Machine, log: Log): StoredRecord[] | undefined {
   const records: StoredRecord[] = [];
-  for (const { path, baseOffset: segment, sizeInBytes } of log.segments()) {
-    if ((disk.stat(path)?.size ?? 0) < sizeInBytes) return undefined;
+  const segments = [...log.segments()];
+  for (const [index, { path, baseOffset: segment, sizeInBytes }] of segments.entries()) {
+    const fileSize = disk.stat(path)?.size ?? 0;
+    // An append can make the active segment's file larger. Any other larger file precedes its compacted replacement.
+    const isActive = index === segments.length - 1;
+    if (isActive ? fileSize < sizeInBytes : fileSize !== sizeInBytes) return undefined;
     if (sizeInBytes === 0) continue;
     for (const { header, bytes } of batchesOf(Chunks.of(disk.readFile(path)))) {
       for (const { key, value, offset } of recordsOf(bytes)) {
