@@ -62,7 +62,7 @@ function dynamicallyRead(): (name: string) => boolean {
   const excluded = /\.test\.ts$|\/testing\/|-configs\.ts$|config-validation|ineffective|config\/settings\.ts$/;
   const readsDynamic =
     /\.current\b|(Broker|Optional|Ssl)Settings|EffectiveConfigs|ConfigValues\b|SharePartitionConfig|overrideOf\(/;
-  const packages = 'config,broker,controller,coordinator,log,queues,remote,security,server,tiering';
+  const packages = 'config,broker,controller,coordinator,log,metadata,queues,remote,security,server,tiering';
   const source = globSync(`{${packages}}/src/**/*.ts`, { cwd: root })
     .filter((file) => !excluded.test(file))
     .map((file) => readFileSync(join(root, file), 'utf8'))
