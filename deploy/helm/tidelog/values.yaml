@@ -50,7 +50,7 @@ rackAwareness:
   enabled: false
   nodeLabel: topology.kubernetes.io/zone
 rbac:
-  # With rackAwareness, lets the service account read Kubernetes nodes.
+  # Creates the updater's Role and, with rackAwareness, a ClusterRole to read Kubernetes nodes. If false, provide your own.
   create: true
 
 # The volume of each node. To change the size, see "Enlarging volumes" in README.md.

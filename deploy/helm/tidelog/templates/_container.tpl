@@ -46,7 +46,7 @@ imagePullSecrets:
 
 {{/*
 The fields of a container that reads a node's settings. Its CLI connects to the bootstrap Service or to pod .pod.
-With .optional, the container starts even if a source of environment variables is missing.
+With .optional, the container starts even if a source of environment variables is missing. .env adds variables.
 */}}
 {{- define "tidelog.container" -}}
 {{- with .root }}
@@ -61,7 +61,7 @@ env:
   # Selects /etc/tidelog/profiles/node.properties.
   - { name: XDG_CONFIG_HOME, value: /etc }
   - { name: TIDELOG_PROFILE, value: node }
-  {{- with .Values.extraEnvVars }}
+  {{- with concat ($.env | default list) .Values.extraEnvVars }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- $secrets := compact (list .Values.remoteStorage.secretName .Values.extraEnvVarsSecret) }}

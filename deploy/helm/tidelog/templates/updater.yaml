@@ -8,6 +8,7 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- $metadata | nindent 2 }}
+{{- if .Values.rbac.create }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -23,6 +24,7 @@ metadata: {{- $metadata | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ quote $name }}, namespace: {{ quote .Release.Namespace }} }
+{{- end }}
 ---
 # Replaces the outdated pods of the StatefulSet; see packages/updater. The strategy Recreate would block an upgrade
 # while the previous updater is on a dead Kubernetes node.

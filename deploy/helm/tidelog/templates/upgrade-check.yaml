@@ -1,5 +1,14 @@
-{{- if .Values.upgradeCheck.enabled }}
 {{- $name := include "tidelog.name" . }}
+{{- $installed := print $name "-installed" }}
+# Tells the next Job how many pods the release has. Helm's lookup function cannot, because Argo CD does not support it,
+# and a rollback runs the Job of an earlier revision.
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "tidelog.metadata" (dict "root" . "name" $installed) | nindent 2 }}
+data: { replicas: {{ quote .Values.replicas }} }
+{{- if .Values.upgradeCheck.enabled }}
+{{- $source := dict "configMapKeyRef" (dict "name" $installed "key" "replicas" "optional" true) }}
+{{- $env := list (dict "name" "INSTALLED_REPLICAS" "valueFrom" $source) }}
 {{- $isServing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "status" "readyReplicas" 0 }}
 {{- /* Helm updates the service account after the first Job, so only a later Job can test that account's role. */}}
 {{- $usesRole := and .Values.remoteStorage.url (not .Values.remoteStorage.secretName) }}
@@ -39,12 +48,10 @@ spec:
       {{- end }}
       affinity: {{- pick .Values.affinity "nodeAffinity" | toYaml | nindent 8 }}
       restartPolicy: Never
-      # Kubernetes defines a variable for each Service, and each installed node has a Service. Unlike Helm's lookup
-      # function, this is also current in a rollback, which runs the Job of an earlier revision.
-      enableServiceLinks: true
+      enableServiceLinks: false
       containers:
         - name: check
-          {{- include "tidelog.container" (dict "root" . "pod" (print $name "-0") "optional" $mayPrecedeSecrets) | nindent 10 }}
+          {{- include "tidelog.container" (dict "root" . "pod" (print $name "-0") "optional" $mayPrecedeSecrets "env" $env) | nindent 10 }}
           resources: {{- toYaml .Values.upgradeCheck.resources | nindent 12 }}
           command: [bash, -ec]
           args:
@@ -54,8 +61,7 @@ spec:
               tidelog server --dry-run --allow-unreachable /etc/tidelog/config/server.properties --override broker.rack=unknown
             {{- else }}
             - |
-              is_installed() { [[ -v {{ upper $name | replace "-" "_" }}_$1_SERVICE_HOST ]]; }
-              is_installed 0 || exit 0
+              [[ -v INSTALLED_REPLICAS ]] || exit 0
               trap 'echo "The {{ $operation }} was rejected, and nothing was changed. --no-hooks skips this check."
                 {{- if eq $operation "rollback" }}; echo "If the release stays pending, roll back to its deployed revision."{{ end }}' ERR
               echo 'Checking the settings and secrets'
@@ -73,9 +79,10 @@ spec:
                 false
               fi
               {{- end }}
-              removed=()
-              for ((id = {{ .Values.replicas }}; ; id++)); do is_installed $id || break; removed+=($id); done
-              if ((${#removed[@]} > 0)); then tidelog brokers can-remove "${removed[@]}"; fi
+              if ((INSTALLED_REPLICAS > {{ .Values.replicas }})); then
+                echo "Checking that the removed brokers are empty. If the cluster is down, repair it with replicas=$INSTALLED_REPLICAS first."
+                tidelog brokers can-remove $(seq {{ .Values.replicas }} $((INSTALLED_REPLICAS - 1)))
+              fi
             {{- end }}
       volumes:
         {{- include "tidelog.sharedVolumes" (dict "root" . "optional" true) | nindent 8 }}

@@ -30,7 +30,7 @@ test('a healthy cluster is updated by evictions, starting with the highest pod',
 });
 
 test('the next eviction waits until the previous pod has returned and is ready', () => {
-  expect(planOf('old', 'old', 'absent')).toBe('wait for pod-2 to terminate and be recreated');
+  expect(planOf('old', 'old', 'absent')).toBe('wait for Kubernetes to create pod-2; the events show any obstacle');
   expect(planOf('old', 'old', 'newDown')).toBe('wait for pod-2, which is up to date, to become ready');
 });
 

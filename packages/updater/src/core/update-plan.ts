@@ -52,7 +52,7 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
 
   // Otherwise, replace one pod at a time, so that a faulty template takes down only one.
   for (const pod of pods) {
-    if (pod.kind === 'absent') return wait(`${pod.name} to terminate and be recreated`);
+    if (pod.kind === 'absent') return wait(`Kubernetes to create ${pod.name}; the events show any obstacle`);
     if (pod.kind === 'unready' && !pod.isOutdated) return wait(`${pod.name}, which is up to date, to become ready`);
   }
   // An unready pod can still be a voter that the quorum needs. The one that failed first is the least likely to be.

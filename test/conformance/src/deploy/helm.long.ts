@@ -189,6 +189,7 @@ test.for([{}, restoring])('adding brokers to %j changes no pod and no settings',
 
 test.for([
   [{}, 'OnDelete', ['Deployment', 'Role', 'RoleBinding']],
+  [{ rbac: { create: false } }, 'OnDelete', ['Deployment']],
   [{ replicas: 1 }, 'RollingUpdate', []],
   [{ updater: { enabled: false } }, 'RollingUpdate', []],
 ] as const)('with %j, the update strategy is %s', requireHelm, async ([values, type, updaterKinds]) => {

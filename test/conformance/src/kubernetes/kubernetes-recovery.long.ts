@@ -19,7 +19,9 @@ async function startObjectStore(namespace: KubernetesRelease): Promise<string> {
   return `http://store.${namespace.namespace}.svc.cluster.local:9000`;
 }
 
-test('a backup is restored in a new namespace', { ...requireKubernetes, ...requireTools('rclone') }, async () => {
+const requireObjectStore = { ...requireKubernetes, ...requireTools('rclone') };
+
+test.for(['in a new namespace', 'with fewer pods'])('a backup is restored %s', requireObjectStore, async (where) => {
   await using store = new KubernetesRelease();
   const remoteStorage = {
     url: 's3://backups/production',
@@ -44,25 +46,35 @@ test('a backup is restored in a new namespace', { ...requireKubernetes, ...requi
   await poll(async () => JSON.parse(await release.tidelog(verify)).consistentAt).toBeGreaterThan(stoppedAt);
   await release.kubectl('create job verify --from cronjob/tidelog-verify');
   await release.kubectl('wait job/verify --for condition=Complete --timeout 2m');
-  await release.shell('kubectl delete namespace streaming');
 
-  await createNamespace();
+  if (where === 'in a new namespace') {
+    await release.shell('kubectl delete namespace streaming');
+    await createNamespace();
+  } else {
+    await release.follow('Discarding the old volumes');
+    release.set({ replicas: 1 });
+  }
   expect(await release.follow('Restoring a backup')).toContain('generation 1');
   await load.verify();
   expect(await release.tidelog('groups describe readers')).toContain('greetings');
 });
 
-test('a cluster recovers from the loss of two volumes', requireKubernetes, async () => {
-  await using release = new KubernetesRelease({ rackAwareness: { enabled: true, nodeLabel: 'kubernetes.io/os' } });
-  await release.install();
-  const load = await startLoad(release);
+test.for([true, false])(
+  'a cluster recovers from two lost volumes (updater: %s)',
+  requireKubernetes,
+  async (enabled) => {
+    const rackAwareness = { enabled: true, nodeLabel: 'kubernetes.io/os' };
+    await using release = new KubernetesRelease({ rackAwareness, updater: { enabled } });
+    await release.install();
+    const load = await startLoad(release);
 
-  await release.kubectl('delete pvc/data-tidelog-{1,2} pod/tidelog-{1,2}');
-  await poll(() => release.kubectl('logs tidelog-1')).toContain('tidelog quorum recover');
-  await release.follow('Lost majority');
-  await poll(() => release.tidelog('topics describe --under-replicated-partitions')).not.toContain('REPLICAS');
-  await load.verify();
-});
+    await release.kubectl('delete pvc/data-tidelog-{1,2} pod/tidelog-{1,2}');
+    await poll(() => release.kubectl('logs tidelog-1')).toContain('tidelog quorum recover');
+    await release.follow('Lost majority');
+    await poll(() => release.tidelog('topics describe --under-replicated-partitions')).not.toContain('REPLICAS');
+    await load.verify();
+  },
+);
 
 test("while the controllers are down, new clients need a broker's own address", requireKubernetes, async () => {
   await using release = new KubernetesRelease({ replicas: 4 });

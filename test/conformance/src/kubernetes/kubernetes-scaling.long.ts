@@ -49,6 +49,19 @@ test('a cluster grows to five brokers in one step, and shrinks to three in two',
   await load.verify();
 });
 
+test('a stopped cluster can be started after a failed scale-up was reverted', requireKubernetes, async () => {
+  await using release = new KubernetesRelease();
+  await release.install();
+  await release.kubectl('create quota pods --hard pods=5');
+  await expect(release.upgrade('replicas=6', '--wait --timeout 30s')).rejects.toThrow('not ready');
+  await release.kubectl('delete quota pods');
+  await release.upgrade();
+
+  await release.kubectl('delete statefulset tidelog --cascade=foreground');
+  await release.upgrade();
+  expect(await release.tidelog(greetings)).toContain('hello, world');
+});
+
 test(
   'a single node with mutual TLS grows to three nodes, which survive the loss of its volume',
   requireKubernetes,
