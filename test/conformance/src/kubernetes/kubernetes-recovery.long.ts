@@ -68,7 +68,10 @@ test.for([true, false])(
     await release.install();
     const load = await startLoad(release);
 
-    await release.kubectl('delete pvc/data-tidelog-{1,2} pod/tidelog-{1,2}');
+    // Stop all pods first. Otherwise one empty pod can catch up before the other has stopped, and the quorum survives.
+    await release.kubectl('delete statefulset tidelog --cascade=foreground');
+    await release.kubectl('delete pvc data-tidelog-{1,2}');
+    await release.upgrade('', '');
     await poll(() => release.kubectl('logs tidelog-1')).toContain('tidelog quorum recover');
     await release.follow('Lost majority');
     await poll(() => release.tidelog('topics describe --under-replicated-partitions')).not.toContain('REPLICAS');
