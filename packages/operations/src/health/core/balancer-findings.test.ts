@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BalancerView, BalancerWait } from '../../views/balancer.ts';
-import { balancerFindings } from './balancer-findings.ts';
-import { redacted } from './causes.ts';
+import { balancerFindings, withDrainAdvice } from './balancer-findings.ts';
+import { finding, redacted } from './causes.ts';
 
 const idle: BalancerView = {
   mode: 'auto',
@@ -49,4 +49,12 @@ test('a wait that needs an operator is a warning, whose partitions are redacted'
   const findings = findingsOf({ obstacle: 'no-leader', needsOperator: true, partitionCount: 4, partitions });
   expect(findings).toMatchObject([{ severity: 'warning', problem: expect.stringContaining('orders-0 and 3 more') }]);
   expect(JSON.stringify(findings.map(redacted))).not.toContain('orders');
+});
+
+test.for([
+  [3, 'tidelog cluster unregister --id 3'],
+  [2, 'start it'],
+] as const)('with broker 3 drained, the advice for broker %i, which is down, is "%s"', ([nodeId, advice]) => {
+  const examination = { bootstrap: [], brokers: [], reports: [], balancer: { ...idle, drainedBrokers: [3] } };
+  expect(withDrainAdvice(finding('node-down', 'It is down.', { nodeId }), examination).remedy).toContain(advice);
 });

@@ -26,6 +26,18 @@ export function balancerFindings(examination: Examination): Finding[] {
   ];
 }
 
+/** A drained broker that is down has probably been removed on purpose, so the advice to start it would mislead. */
+export function withDrainAdvice(found: Finding, { balancer, reports }: Examination): Finding {
+  const { cause, nodeId = -1 } = found;
+  const isDown = cause === 'node-down' || cause === 'node-unresponsive';
+  const isController = reports.some(({ voters }) => voters.some(({ id }) => id === nodeId));
+  if (!isDown || isController || balancer?.drainedBrokers.includes(nodeId) !== true) return found;
+  return {
+    ...found,
+    remedy: `It is drained. If you have removed it, run "tidelog cluster unregister --id ${nodeId}".`,
+  };
+}
+
 function waitFindings(wait: BalancerWait): Finding[] {
   const { cause, obstacle, command, needsOperator } = wait;
   // A pause has its own note. A rebalance waits for a minute after every new broker's start, which is no news.

@@ -4,7 +4,7 @@
  */
 import type { BrokerView } from '../../views/cluster.ts';
 import type { Finding } from '../../views/health.ts';
-import { balancerFindings } from './balancer-findings.ts';
+import { balancerFindings, withDrainAdvice } from './balancer-findings.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { clientFindings } from './client-findings.ts';
 import { bootstrapFindings, unknownStateFindings } from './connection-findings.ts';
@@ -35,7 +35,7 @@ export function diagnose(examination: Examination): Finding[] {
   return [
     ...bootstrapFindings(examination),
     ...unknownStateFindings(examination),
-    ...ofNodes,
+    ...ofNodes.map((found) => withDrainAdvice(found, examination)),
     ...voterFindings(examination, ofNodes),
     ...hiddenSettingFindings(examination.reports),
     ...progressFindings(examination, ofNodes),
