@@ -6,16 +6,19 @@ const states = {
   old: { kind: 'ready', isOutdated: true, since: 0 },
   oldUnready: { kind: 'unready', isOutdated: true, since: now - downAfterMs + 1 },
   oldDown: { kind: 'unready', isOutdated: true, since: now - downAfterMs },
-  oldLongDown: { kind: 'unready', isOutdated: true, since: 0 },
+  oldLongDown: { kind: 'unready', isOutdated: true, since: 1 },
+  oldCrashing: { kind: 'unready', isOutdated: true, since: now - downAfterMs, isFailing: true },
   new: { kind: 'ready', isOutdated: false, since: 0 },
-  newStarting: { kind: 'unready', isOutdated: false, since: now },
-  newDown: { kind: 'unready', isOutdated: false, since: 0 },
+  newStarting: { kind: 'unready', isOutdated: false, since: now, createdAt: now },
+  newDown: { kind: 'unready', isOutdated: false, since: 2, createdAt: 2 },
+  rolledBackDown: { kind: 'unready', isOutdated: false, since: 2, createdAt: 0 },
   absent: { kind: 'absent' },
 } as const;
 type State = keyof typeof states;
 
 function planOf(...given: readonly State[]): string {
-  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, ...states[state] }));
+  const defaults = { isFailing: false, createdAt: 1 };
+  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, ...defaults, ...states[state] }));
   const plan = planUpdate(pods, now);
   if (plan.kind === 'done') return 'done';
   if (plan.kind === 'wait') return `wait for ${plan.reason}`;
@@ -59,7 +62,15 @@ test('without a quorum, the update does not wait for a pod that cannot become re
 });
 
 test('a template that failed while the quorum worked does not spread when the quorum is lost', () => {
-  expect(planOf('oldDown', 'oldDown', 'newDown')).toMatch(/^wait for pod-2/);
+  expect(planOf('oldDown', 'oldDown', 'newDown')).toMatch(/^wait for the quorum.*"kubectl delete pod pod-0 pod-1"$/);
+});
+
+test('without a quorum, an outdated pod that crashes is replaced even if it outlasted an updated one', () => {
+  expect(planOf('oldDown', 'oldCrashing', 'newDown')).toBe('delete pod-1');
+});
+
+test('a rollback replaces the faulty pods that were recreated after the quorum was lost', () => {
+  expect(planOf('rolledBackDown', 'oldDown', 'oldDown')).toBe('delete pod-1 pod-2');
 });
 
 test('a rollback repairs the faulty pod after the quorum was lost', () => {
@@ -72,7 +83,7 @@ test('with a quorum, only the pod that has been down the longest is replaced', (
 
 test('with a quorum, a faulty template does not spread to a second pod that is down', () => {
   expect(planOf('old', 'oldDown', 'newDown')).toMatch(/^wait for pod-2/);
-  expect(planOf('old', 'oldDown', 'absent')).toMatch(/^wait for pod-2/);
+  expect(planOf('old', 'oldDown', 'absent')).toMatch(/^wait for Kubernetes to create pod-2/);
 });
 
 test('an up-to-date pod is never restarted, however long its log recovery takes', () => {

@@ -21,6 +21,9 @@ export interface PresentPod {
   readonly uid: string;
   /** True if the pod was created from an earlier template. */
   readonly isOutdated: boolean;
+  /** True if the node's container cannot start, or keeps crashing. */
+  readonly isFailing: boolean;
+  readonly createdAt: Millis;
   /** The wall-clock time at which the pod became ready or unready. */
   readonly since: Millis;
 }
@@ -44,11 +47,15 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
 
   // Without a ready pod, there is no quorum to protect, and a single repaired pod could not form one.
   const hasQuorum = pods.some(({ kind }) => kind === 'ready');
-  // But a new pod that was unready while an old one still worked suggests a faulty template, which must not spread.
-  const isSuspect = (old: PresentPod): boolean =>
-    pods.some((pod) => pod.kind === 'unready' && !pod.isOutdated && pod.since < old.since);
-  const repairable = down.filter((pod) => !isSuspect(pod));
-  if (!hasQuorum && repairable.length > 0) return { kind: 'delete', pods: repairable };
+  if (!hasQuorum && down.length > 0) {
+    const broken = down.filter((old) => !pods.some((pod) => hasOutlasted(old, pod)));
+    if (broken.length > 0) return { kind: 'delete', pods: broken };
+    const spared = down.map(({ name }) => name).join(' ');
+    return wait(
+      'the quorum to return. An updated pod failed while outdated ones still worked, so the new values may be faulty. ' +
+        `Roll back or, if the values are correct, run "kubectl delete pod ${spared}"`,
+    );
+  }
 
   // Otherwise, replace one pod at a time, so that a faulty template takes down only one.
   for (const pod of pods) {
@@ -62,6 +69,16 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
   }
   const next = outdated.at(-1);
   return next === undefined ? { kind: 'done' } : { kind: 'evict', pod: next };
+}
+
+/**
+ * Returns true if an outdated pod was still ready after an update had left another pod unready, and still runs. It may
+ * then only lack a quorum, and the new template may be faulty.
+ */
+function hasOutlasted(old: PresentPod, other: Pod): boolean {
+  if (old.isFailing || other.kind !== 'unready' || other.isOutdated) return false;
+  // After a rollback, the pods that were never replaced are up to date. They are no evidence against the template.
+  return old.createdAt < other.createdAt && other.since < old.since;
 }
 
 function wait(reason: string): UpdatePlan {

@@ -57,6 +57,20 @@ test('a faulty upgrade stops at the first pod, and a rollback repairs that pod',
   await load.verify();
 });
 
+test('a rollback repairs a cluster in which a faulty upgrade has reached two pods', requireKubernetes, async () => {
+  await using release = new KubernetesRelease();
+  await release.install();
+  release.set({ initContainers: [{ name: 'faulty', image, command: ['false'] }] });
+  await release.upgrade('', '');
+  await poll(() => updaterLog(release)).toContain('waiting for tidelog-2, which is up to date, to become ready');
+  await release.kubectl('delete pod tidelog-1');
+  await release.kubectl('wait pod/tidelog-0 --for condition=Ready=false --timeout 2m');
+  await release.kubectl('delete pod tidelog-1 tidelog-2');
+
+  await release.shell('helm rollback tidelog 1 -n streaming --wait');
+  expect(await release.tidelog('consume greetings --from earliest --exit')).toContain('hello, world');
+});
+
 test('a rolling restart respects the disruption budget, and all pods can stop at once', requireKubernetes, async () => {
   await using release = new KubernetesRelease();
   await release.install();
