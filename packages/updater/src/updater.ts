@@ -116,7 +116,6 @@ function podOf(name: string, { metadata, status }: V1Pod, updateRevision: string
     name,
     uid: must(uid),
     isOutdated: labels?.['controller-revision-hash'] !== updateRevision,
-    isFailing: status?.containerStatuses?.some(({ state }) => state?.waiting !== undefined) ?? true,
     createdAt: must(creationTimestamp).getTime(),
     since: must(readiness?.lastTransitionTime ?? creationTimestamp).getTime(),
   };

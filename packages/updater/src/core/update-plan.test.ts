@@ -7,7 +7,6 @@ const states = {
   oldUnready: { kind: 'unready', isOutdated: true, since: now - downAfterMs + 1 },
   oldDown: { kind: 'unready', isOutdated: true, since: now - downAfterMs },
   oldLongDown: { kind: 'unready', isOutdated: true, since: 1 },
-  oldCrashing: { kind: 'unready', isOutdated: true, since: now - downAfterMs, isFailing: true },
   new: { kind: 'ready', isOutdated: false, since: 0 },
   newStarting: { kind: 'unready', isOutdated: false, since: now, createdAt: now },
   newDown: { kind: 'unready', isOutdated: false, since: 2, createdAt: 2 },
@@ -17,8 +16,7 @@ const states = {
 type State = keyof typeof states;
 
 function planOf(...given: readonly State[]): string {
-  const defaults = { isFailing: false, createdAt: 1 };
-  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, ...defaults, ...states[state] }));
+  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, createdAt: 1, ...states[state] }));
   const plan = planUpdate(pods, now);
   if (plan.kind === 'done') return 'done';
   if (plan.kind === 'wait') return `wait for ${plan.reason}`;
@@ -63,10 +61,6 @@ test('without a quorum, the update does not wait for a pod that cannot become re
 
 test('a template that failed while the quorum worked does not spread when the quorum is lost', () => {
   expect(planOf('oldDown', 'oldDown', 'newDown')).toMatch(/^wait for the quorum.*"kubectl delete pod pod-0 pod-1"$/);
-});
-
-test('without a quorum, an outdated pod that crashes is replaced even if it outlasted an updated one', () => {
-  expect(planOf('oldDown', 'oldCrashing', 'newDown')).toBe('delete pod-1');
 });
 
 test('a rollback replaces the faulty pods that were recreated after the quorum was lost', () => {

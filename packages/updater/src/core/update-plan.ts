@@ -21,8 +21,6 @@ export interface PresentPod {
   readonly uid: string;
   /** True if the pod was created from an earlier template. */
   readonly isOutdated: boolean;
-  /** True if the node's container cannot start, or keeps crashing. */
-  readonly isFailing: boolean;
   readonly createdAt: Millis;
   /** The wall-clock time at which the pod became ready or unready. */
   readonly since: Millis;
@@ -72,11 +70,11 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
 }
 
 /**
- * Returns true if an outdated pod was still ready after an update had left another pod unready, and still runs. It may
- * then only lack a quorum, and the new template may be faulty.
+ * Returns true if an outdated pod was still ready after an update had left another pod unready. It may then only lack
+ * a quorum, and the new template may be faulty.
  */
 function hasOutlasted(old: PresentPod, other: Pod): boolean {
-  if (old.isFailing || other.kind !== 'unready' || other.isOutdated) return false;
+  if (other.kind !== 'unready' || other.isOutdated) return false;
   // After a rollback, the pods that were never replaced are up to date. They are no evidence against the template.
   return old.createdAt < other.createdAt && other.since < old.since;
 }
