@@ -50,8 +50,8 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
     if (broken.length > 0) return { kind: 'delete', pods: broken };
     const spared = down.map(({ name }) => name).join(' ');
     return wait(
-      'the quorum to return. An updated pod failed while outdated ones still worked, so the new values may be faulty. ' +
-        `Roll back or, if the values are correct, run "kubectl delete pod ${spared}"`,
+      'the quorum to return. An updated pod failed while outdated ones still worked, so the new values may be ' +
+        `faulty. Roll back or, if they are correct, run "kubectl delete pod ${spared}"`,
     );
   }
 
