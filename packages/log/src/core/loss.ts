@@ -34,6 +34,11 @@ export function coveringRange(losses: readonly Loss[], kind: Loss['kind']): Lost
   return range;
 }
 
+/** Adds a range, unless another one already covers it. */
+export function withRange(ranges: readonly LostRange[], added: LostRange): readonly LostRange[] {
+  return ranges.some(({ from, to }) => from <= added.from && added.to <= to) ? ranges : [...ranges, added];
+}
+
 /** Yields batches without records that cover the offsets, so that the log has no gap and does not reuse them. */
 export function* emptyBatches({ from, to }: LostRange, partitionLeaderEpoch: number): Generator<Chunks> {
   for (let baseOffset = from; baseOffset < to; baseOffset += maxOffsetDelta + 1) {

@@ -19,6 +19,7 @@ import {
 } from '@tidelog/protocol';
 import { readMarker } from '../core/admission.ts';
 import { emptyBatches, type LostRange } from '../core/loss.ts';
+import { markerKindOf } from '../core/markers.ts';
 import { deletedDirectoryName, offsetName, strayDirectoryName, suffixes } from '../core/segment-names.ts';
 import type { Segment } from '../segment/segment.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
@@ -28,8 +29,6 @@ const sliceBytes = 1024 * 1024;
 const magicPosition = 16;
 /** The subdirectory of a log that has the files of a committed salvage. */
 export const salvagedName = 'salvaged';
-/** The files that describe the former segments. The loader rebuilds them. */
-const derivedFiles = /(index|\.summary|\.snapshot)$|^(lost-segment|local-start)\./;
 
 /** The backup of a tiered log. */
 export interface LogBackup {
@@ -278,7 +277,7 @@ export async function completeSalvage(state: LogState): Promise<void> {
     for (const name of names) await disk.renameAsync(`${from}/${name}`, `${to}/${name}`);
     for (const parent of [to, from]) await disk.syncDirectory(parent);
   };
-  for (const name of present) if (derivedFiles.test(name)) await disk.removeAsync(`${path}/${name}`);
+  for (const name of present) if (describesSegments(name)) await disk.removeAsync(`${path}/${name}`);
   const originals = present.filter(
     (name) => staged.includes(name) || staged.includes(name.replace(suffixes.log, suffixes.deleted)),
   );
@@ -287,6 +286,12 @@ export async function completeSalvage(state: LogState): Promise<void> {
   await move(replacements, staging, path);
   await disk.removeDirectoryAsync(staging);
   await disk.syncDirectory(path);
+}
+
+/** Returns true for the files that the loader rebuilds from the segments. */
+function describesSegments(name: string): boolean {
+  const marker = markerKindOf(name);
+  return marker === 'localStart' || marker === 'lostSegments' || /(index|\.summary|\.snapshot)$/.test(name);
 }
 
 /** Joins the batches of each segment into writes of about `sliceBytes`. */

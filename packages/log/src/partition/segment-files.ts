@@ -117,15 +117,6 @@ export async function listSnapshots(
   return found.sort((a, b) => b.offset - a.offset);
 }
 
-/** Creates an empty file in the log's directory. Its name is its content. */
-export function createMarker({ files, path }: LogFiles, name: string): void {
-  files.commit(files.creationOf(`${path}/${name}`));
-}
-
-export function removeMarker(state: LogFiles, name: string): void {
-  removeFiles(state, [`${state.path}/${name}`]);
-}
-
 /** Removes the files that exist. A failure is only logged. */
 export function removeFiles(state: LogFiles, paths: readonly string[]): void {
   state.files.commit(async () => {

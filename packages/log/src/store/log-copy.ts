@@ -4,16 +4,8 @@
  * work on the log in the meantime.
  */
 import { DiskError, type DiskFile } from '@tidelog/base';
-import {
-  isDownloadMarker,
-  epochFileName,
-  markerKinds,
-  parseFileName,
-  parseLostSegmentMarker,
-  parseMarker,
-  partitionMetadataFileName,
-  suffixes,
-} from '../core/segment-names.ts';
+import { markerKindOf } from '../core/markers.ts';
+import { epochFileName, parseFileName, partitionMetadataFileName, suffixes } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';
 
@@ -179,9 +171,7 @@ function nameOf({ path }: Segment): string {
 
 /** Returns true for the files that belong to a log besides its segments, such as indexes and producer snapshots. */
 function isCompanionFile(name: string): boolean {
-  if (name === epochFileName || name === partitionMetadataFileName || isDownloadMarker(name)) return true;
-  const markers = [parseLostSegmentMarker(name), ...markerKinds.map((kind) => parseMarker(kind, name))];
-  if (markers.some((value) => value !== undefined)) return true;
+  if (name === epochFileName || name === partitionMetadataFileName || markerKindOf(name) !== undefined) return true;
   const suffix = parseFileName(name)?.suffix;
   return suffix !== undefined && suffix !== suffixes.log && !suffix.endsWith(suffixes.deleted);
 }

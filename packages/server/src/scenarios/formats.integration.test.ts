@@ -7,6 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { crc32c, must, silentLogger } from '@tidelog/base';
+import { markerTable } from '@tidelog/log';
 import { encodeRecord, knownFeatures, type MetadataRecord } from '@tidelog/metadata';
 import { buildBatch } from '@tidelog/protocol';
 import { readHistory, verifyBackup } from '@tidelog/remote';
@@ -20,6 +21,17 @@ import { formatVersions } from '../testing/format-versions.ts';
 const root = join(import.meta.dirname, '../testdata/formats');
 const fixtures = (): string[] => readdirSync(root).filter((name) => /^\d+$/.test(name));
 const levelsOf = (fixture: string): unknown => JSON.parse(readFileSync(join(root, fixture, 'levels.json'), 'utf8'));
+
+/** A fixture has only some of the markers, because most of them follow a fault. */
+const frozenMarkers = [
+  'marker local-start.<offset>',
+  'marker lost-segment.<from>-<to>',
+  'marker remote-log.<incarnation>',
+  'marker compaction-end.<offset>',
+  'marker delete-horizon.<time>',
+  'marker lost-end',
+  'marker partial-download',
+];
 
 function filesOf(fixture: string, pattern = /^(data|bucket)\//): Map<string, Buffer> {
   const paths = readdirSync(join(root, fixture), { recursive: true, encoding: 'utf8' })
@@ -57,6 +69,10 @@ test('a fixture has the highest feature levels of this build', async () => {
   expect(exists(), 'run this test with TIDELOG_GOLDEN=1 to add the fixture').toBe(true);
 });
 
+test('the markers of a log are frozen', () => {
+  expect(Object.values(markerTable).map(({ name }) => `marker ${name}`)).toEqual(frozenMarkers);
+});
+
 describe.each(fixtures())('fixture %s', (fixture) => {
   test('has a metadata snapshot, and records that only the journal has', () => {
     expect(filesOf(fixture, /\.checkpoint$/).size).toBeGreaterThan(0);
@@ -82,7 +98,7 @@ describe.each(fixtures())('fixture %s', (fixture) => {
     // Only a running node has a journal, and only a stopped node has all other files.
     const journals = [...node.files].filter(([path]) => path.endsWith('.journal'));
     await node.stop();
-    const frozen = [...formatVersions(files), 'clean shutdown marker v0'];
+    const frozen = [...formatVersions(files), 'clean shutdown marker v0', ...frozenMarkers];
     const written = formatVersions(new Map([...journals, ...node.files]));
     // A coordinator may add a record type, because older builds skip it.
     expect(written.filter((format) => !frozen.includes(format) && !/^__.* v0$/.test(format))).toEqual([]);

@@ -1,5 +1,7 @@
 /** The inventory of persistent formats. It reads each version from the stored bytes, not through a decoder. */
+import { posix } from 'node:path';
 import { Chunks, metadataTopic, schemaRegistryTopic } from '@tidelog/base';
+import { markerKindOf, markerTable } from '@tidelog/log';
 import { decodeRecord } from '@tidelog/metadata';
 import { batchesOf, recordsOf } from '@tidelog/protocol';
 import type { Files } from './fixture-node.ts';
@@ -44,10 +46,11 @@ const readers: readonly (readonly [RegExp, Reader])[] = [
 /** Returns the formats that occur in the files, such as `journal v1`. Throws for a file that the inventory lacks. */
 export function formatVersions(files: Files): string[] {
   const found = [...files].flatMap(([path, content]) => {
-    if (content.length === 0) return [];
+    const marker = markerKindOf(posix.basename(path));
+    if (marker !== undefined) return `marker ${markerTable[marker].name}`;
     const read = readers.find(([pattern]) => pattern.test(path))?.[1];
     if (read === undefined) throw new Error(`${path} has a new format: add a feature level and a reader for it`);
-    return read(content, path);
+    return content.length === 0 ? [] : read(content, path);
   });
   return [...new Set(found)].toSorted();
 }
