@@ -34,7 +34,7 @@ export { SeededRandom, type Random } from './world/random.ts';
 export { limitWarningRatio, registeredLimits, registerLimit, type Limit } from './limits/limit-registry.ts';
 export { PeakUsage } from './limits/peak-usage.ts';
 export { monitoredLimit, noStateLimit, StateLimit, textBytes } from './limits/state-limit.ts';
-export { firstStepOf, runSteps, type Stepped, type Steps, type StepsTo } from './tasks/steps.ts';
+export { firstStepOf, runSteps, type Steps } from './tasks/steps.ts';
 export { Scheduler } from './tasks/scheduler.ts';
 export { PeriodicTask, type NextRun } from './tasks/periodic-task.ts';
 export { sleep } from './tasks/sleep.ts';

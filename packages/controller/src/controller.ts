@@ -24,7 +24,6 @@ import {
   type Logger,
   type Metrics,
   type Millis,
-  type Stepped,
   type Steps,
   type World,
 } from '@tidelog/base';
@@ -283,9 +282,9 @@ export class Controller {
 
   /** Runs the steps until this node loses the leadership that it had at the first step. */
   *#whileActive<Response>(
-    steps: Stepped<Response | Promise<Response>>,
+    steps: Steps<Response | Promise<Response>>,
     reject: Reject<Response>,
-  ): Stepped<Response | Promise<Response>> {
+  ): Steps<Response | Promise<Response>> {
     const epoch = this.#activeEpoch;
     while (this.isActive && this.#activeEpoch === epoch) {
       const step = steps.next();
@@ -298,14 +297,14 @@ export class Controller {
   *#decideAndCommit<Response>(
     decide: (context: DecisionContext) => SteppedDecision<Response>,
     reject: Reject<Response>,
-  ): Stepped<Response | Promise<Response>> {
+  ): Steps<Response | Promise<Response>> {
     return yield* this.#commit(yield* decide(this.#context()), reject);
   }
 
   *#commit<Response>(
     { records, response, divisible, triggers = [] }: Decision<Response>,
     reject: Reject<Response>,
-  ): Stepped<Response | Promise<Response>> {
+  ): Steps<Response | Promise<Response>> {
     if (!(yield* this.#append(records, divisible === true))) {
       return this.isActive
         ? reject(
@@ -357,7 +356,7 @@ export class Controller {
    * Appends the records. Returns false if leadership was lost or the batch is too large. In the second case, `isActive`
    * stays true.
    */
-  *#append(records: readonly MetadataRecord[], divisible: boolean): Stepped<boolean> {
+  *#append(records: readonly MetadataRecord[], divisible: boolean): Steps<boolean> {
     const size = divisible ? recordsPerBatch : records.length;
     for (let at = 0; at < records.length; at += size) {
       if (!(yield* this.#appendBatch(records.length <= size ? records : records.slice(at, at + size)))) return false;
@@ -365,7 +364,7 @@ export class Controller {
     return true;
   }
 
-  *#appendBatch(decided: readonly MetadataRecord[]): Stepped<boolean> {
+  *#appendBatch(decided: readonly MetadataRecord[]): Steps<boolean> {
     const epoch = this.#activeEpoch;
     if (epoch === undefined) return false;
     const { image } = this.#state;
@@ -411,7 +410,7 @@ export class Controller {
    * Decodes and applies a committed batch, yielding regularly so that the event loop is not blocked. This node cannot
    * become active until the whole batch is applied.
    */
-  *#replay({ lastOffset, epoch, records }: CommittedBatch): Generator<void, void, undefined> {
+  *#replay({ lastOffset, epoch, records }: CommittedBatch): Steps {
     try {
       const steps = this.#state.prepare(decoded(records.map(({ value }) => value)));
       let step = steps.next();

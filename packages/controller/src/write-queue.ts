@@ -5,7 +5,7 @@
  * When a stepped write ends, all waiting short writes run first, then the periodic tasks, then the next stepped write.
  * A heartbeat therefore waits for at most one stepped write, and is processed before its broker could be fenced.
  */
-import { Scheduler, type Clock, type Millis, type Stepped, type World } from '@tidelog/base';
+import { Scheduler, type Clock, type Millis, type Steps, type World } from '@tidelog/base';
 
 /**
  * On a busy event loop, the scheduler's budget could stretch a write until heartbeats time out. A write that has run
@@ -74,7 +74,7 @@ export class WriteQueue {
 
   /** Runs a stepped write. If `onClose` fires before the write starts, the write is dropped and never settles. */
   runSteps<Result>(
-    steps: Stepped<Result | Promise<Result>>,
+    steps: Steps<Result | Promise<Result>>,
     onClose: (cancel: () => void) => void,
   ): Result | Promise<Result> {
     const write = () => this.#scheduler.run(this.#exclusively(steps), 'high') as Result | Promise<Result>;
@@ -86,7 +86,7 @@ export class WriteQueue {
     });
   }
 
-  *#exclusively<Result>(steps: Stepped<Result>): Stepped<Result> {
+  *#exclusively<Result>(steps: Steps<Result>): Steps<Result> {
     this.#isBusy = true;
     const overdueAt = this.#clock.monotonic() + overdueMs;
     try {

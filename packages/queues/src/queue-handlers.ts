@@ -1,5 +1,5 @@
 /** Handles the requests of job queues (docs/design/queues.md). */
-import { Chunks, type Millis } from '@tidelog/base';
+import { Chunks, type Millis, type Steps } from '@tidelog/base';
 import { bind, handler, type BoundHandler, type RequestContext } from '@tidelog/net';
 import {
   AddJobs,
@@ -192,7 +192,7 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
 };
 
 const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }, authorizer }, _, context) => {
-  function* list(): Generator<undefined, string[]> {
+  function* list(): Steps<string[]> {
     const names: string[] = [];
     for (const { name } of image.topics) {
       if (isJobQueue(image, name) && authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name }, 'filter'))

@@ -4,7 +4,7 @@
  * appended as the leader are delivered from memory.
  *
  * Delivery is a high priority task of the `Scheduler`, because delivering 10,000 records to two listeners takes about
- * 100 ms. If a listener returns a `Steps` iterator for a batch, the batch counts as delivered only when that iterator
+ * 100 ms. If a listener returns a `Steps` generator for a batch, the batch counts as delivered only when that generator
  * is done.
  *
  * A listener learns that this node is the leader only after it has received all records up to that epoch's LeaderChange

@@ -12,7 +12,7 @@ export interface RaftListener {
    * Called for each committed batch. A batch written by `append` is never split. A control batch arrives without
    * records, so that the listener can track the offset.
    *
-   * To avoid blocking the event loop on a large batch, the listener can return a `Steps` iterator that does the
+   * To avoid blocking the event loop on a large batch, the listener can return a `Steps` generator that does the
    * remaining work. The Raft node runs that iterator across several event loop iterations. Until it is done, the
    * listener receives no further batch or snapshot, and is not notified that this node has become the leader. Other
    * leader changes and `onSnapshotDue` calls are not delayed.

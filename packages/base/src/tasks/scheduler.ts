@@ -4,7 +4,6 @@
  *   one iteration:  │ high priority, in turn │ normal priority, in turn │ sockets, disk completions, end of turn │
  *                   │◀───────────────── budgetMs ──────────────────────▶│
  */
-import type { StepsTo } from './steps.ts';
 import type { Clock, Millis, Timers, World } from '../world/world.ts';
 
 /** The time that all long tasks together may use in one event loop iteration. */
@@ -67,14 +66,19 @@ export class Scheduler {
 
   /**
    * Runs the steps, yielding between them when the budget is spent. The first steps run immediately, so short work
-   * returns its result or throws synchronously, and needs neither a promise nor a timer.
+   * returns its result or throws synchronously, and needs neither a promise nor a timer. `steps` is a `Steps`
+   * generator, or an iterator that wraps one.
    */
-  run<Result>(steps: StepsTo<Result>, priority: Priority = 'normal'): Result | Promise<Result> {
+  run<Result>(steps: Iterator<unknown, Result>, priority: Priority = 'normal'): Result | Promise<Result> {
     const end = this.#runSlice(steps);
     return end === undefined || end instanceof Promise ? this.#runRest(steps, end, priority) : end.value;
   }
 
-  async #runRest<Result>(steps: StepsTo<Result>, firstEnd: SliceEnd<Result>, priority: Priority): Promise<Result> {
+  async #runRest<Result>(
+    steps: Iterator<unknown, Result>,
+    firstEnd: SliceEnd<Result>,
+    priority: Priority,
+  ): Promise<Result> {
     let end = firstEnd;
     while (end === undefined || end instanceof Promise) {
       await (end ?? this.yield(priority));
@@ -83,7 +87,7 @@ export class Scheduler {
     return end.value;
   }
 
-  #runSlice<Result>(steps: StepsTo<Result>): SliceEnd<Result> {
+  #runSlice<Result>(steps: Iterator<unknown, Result>): SliceEnd<Result> {
     const guaranteedUntil = this.#clock.monotonic() + minSliceMs;
     do {
       const step = steps.next();

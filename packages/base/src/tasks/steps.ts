@@ -1,17 +1,15 @@
 /**
- * An iterator that splits a long task into short steps so that the task does not block the event loop. Each `next()`
- * call runs one step, and the caller can yield to the event loop between calls.
+ * A step generator: a long task that yields between short steps, so that it does not block the event loop. `yield*`
+ * composes it, and `Scheduler.run` or `runSteps` runs it. See "Step generators" in ARCHITECTURE.md.
+ *
+ * A task that must also wait declares `Wait`, and yields that promise. `Scheduler.run` awaits it before the next step.
+ * The promise must not reject.
  */
-export type Steps = Iterator<void, void>;
-
-/**
- * Like `Steps`, but returns the task's result. If it yields a promise, `Scheduler.run` awaits that promise before the
- * next step. The promise must not reject.
- */
-export type StepsTo<Result> = Iterator<unknown, Result, undefined>;
-
-/** A computation that yields between its steps. `yield*` composes it, and `runSteps` or `Scheduler.run` runs it. */
-export type Stepped<Result> = Generator<undefined, Result, undefined>;
+export type Steps<Result = void, Wait extends Promise<unknown> = never> = Generator<
+  Wait | undefined,
+  Result,
+  undefined
+>;
 
 /** Runs the first step. Returns the remaining steps, or undefined if the task is complete. */
 export function firstStepOf(steps: Steps): Steps | undefined {
@@ -19,7 +17,7 @@ export function firstStepOf(steps: Steps): Steps | undefined {
 }
 
 /** Runs all steps at once, and returns their result. */
-export function runSteps<Result>(steps: Iterator<undefined, Result, undefined>): Result {
+export function runSteps<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;

@@ -5,7 +5,7 @@
  * closes the connection instead of waiting, because another broker may still reach the controller.
  */
 import type { Settings } from '@tidelog/config';
-import { Chunks, sleep, type Logger, type Millis, type Stepped, type World } from '@tidelog/base';
+import { Chunks, sleep, type Logger, type Millis, type Steps, type World } from '@tidelog/base';
 import { RejectedRequestError, type ControllerChannel, type RequestContext } from '@tidelog/net';
 import {
   arrayBytesPerElement,
@@ -126,7 +126,7 @@ function toEnvelope<A extends Api>(api: A, request: RequestOf<A>, context: Reque
   };
 }
 
-function* decodeResponse<A extends Api>(api: A, bytes: Buffer, version: number): Stepped<ResponseOf<A>> {
+function* decodeResponse<A extends Api>(api: A, bytes: Buffer, version: number): Steps<ResponseOf<A>> {
   const chunks = Chunks.of(bytes);
   const { end } = ResponseHeader.decodePrefix(chunks, api.responseHeaderVersion(version), 0);
   return (yield* api.response.decodeInSteps(chunks, version, end)) as ResponseOf<A>;

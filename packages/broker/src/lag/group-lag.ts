@@ -5,7 +5,7 @@
  * the bucket.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import { logEvent, type Logger, type Millis, type TopicPartition } from '@tidelog/base';
+import { logEvent, type Logger, type Millis, type Steps, type TopicPartition } from '@tidelog/base';
 import type { Replicas } from '../replication/replicas.ts';
 import {
   assignedMemberOf,
@@ -69,7 +69,7 @@ export class GroupLags {
     this.#times = new TimeLags(deps, (position, offset) => this.#onLogStart(position, offset));
   }
 
-  *read(): Generator<unknown, readonly GroupLag[], undefined> {
+  *read(): Steps<readonly GroupLag[], Promise<unknown>> {
     const groups = Array.from(this.#groups());
     const ends = yield* this.#endOffsets(this.#partitionsRead(groups));
     const lagging: CommittedPosition[] = [];
@@ -88,7 +88,7 @@ export class GroupLags {
    * Reads high watermarks from the local in-sync replicas, and otherwise from the leaders. That of an offline partition
    * is unknown, because a replica that has lost its leader may not have the latest one.
    */
-  *#endOffsets(partitions: Iterable<TopicPartition>): Generator<unknown, EndOffsets, undefined> {
+  *#endOffsets(partitions: Iterable<TopicPartition>): Steps<EndOffsets, Promise<unknown>> {
     const { replicas, peers, nodeId } = this.#deps;
     const ends: EndOffsets = new Map();
     const elsewhere = new Map<string, TopicPartition>();

@@ -1,4 +1,4 @@
-import { Chunks, must, SeededRandom } from '@tidelog/base';
+import { Chunks, must, SeededRandom, type Steps } from '@tidelog/base';
 import { defaultLogConfig, Semaphore, validateLargeBatch, validateSmallBatch, type LogConfig } from '@tidelog/log';
 import { batchHeaderLength, buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -180,7 +180,7 @@ test('Produce drops a waiting large batch, and the rest of its request, if the c
 test('large batches are validated one at a time, even if one of them throws', async () => {
   const semaphore = new Semaphore(1);
   const events: string[] = [];
-  function* steps(name: string): Generator<undefined, void, undefined> {
+  function* steps(name: string): Steps {
     events.push(`start ${name}`);
     yield;
     events.push(`end ${name}`);

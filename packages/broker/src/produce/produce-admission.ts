@@ -4,7 +4,7 @@
  * producer's batches stay in order.
  */
 import { admissionError, type TransactionVerifier } from '@tidelog/coordinator';
-import type { Stepped } from '@tidelog/base';
+import type { Steps } from '@tidelog/base';
 import type { VerificationGuard } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
@@ -40,7 +40,7 @@ const abortableSince = 11;
 /**
  * Starts verification. Returns undefined if the request is not transactional or all partitions are already verified.
  */
-export function* admitTransaction(request: AdmissionRequest): Stepped<ProduceAdmission | undefined> {
+export function* admitTransaction(request: AdmissionRequest): Steps<ProduceAdmission | undefined> {
   const { verifier, transactionalId, produced, apiVersion, nameOf, replicaOf } = request;
   if (transactionalId === null) return undefined;
   const verifyOnly = apiVersion < addsSince;

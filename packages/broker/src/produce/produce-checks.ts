@@ -1,10 +1,10 @@
 /** The checks that a Produce request must pass before its batches reach a replica, in the order in which they run. */
-import { isInternalTopic, isProtectedTopic } from '@tidelog/base';
+import { isInternalTopic, isProtectedTopic, type Steps } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode, type BatchError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';
-import type { CheckedTopic, PartitionAppend, Pausable, ProduceDeps, ProduceState } from './produce-state.ts';
+import type { CheckedTopic, PartitionAppend, ProduceDeps, ProduceState } from './produce-state.ts';
 
 /** A request identifies a topic by its name or, from `topicIdsSince`, by its ID. */
 type RequestedTopic = Pick<CheckedTopic, 'name' | 'topicId'>;
@@ -13,7 +13,10 @@ const zstdSince = 7;
 const topicIdsSince = 13;
 
 /** Waits until the quota admits the request, then charges it. Returns false if the connection closes first. */
-export function* chargeQuota({ quotas, replicas }: ProduceDeps, { context, bytes }: ProduceState): Pausable<boolean> {
+export function* chargeQuota(
+  { quotas, replicas }: ProduceDeps,
+  { context, bytes }: ProduceState,
+): Steps<boolean, Promise<void>> {
   if (!quotas.isSet('producer_byte_rate')) return true;
   let wake: (() => void) | undefined;
   for (;;) {
@@ -57,7 +60,10 @@ export function checkRequest(deps: ProduceDeps, { request, produced, context }: 
 }
 
 /** Waits until the coordinator has checked that the partitions are in the producer's transaction, if it has one. */
-export function* verifyTransaction(deps: ProduceDeps, state: ProduceState): Pausable<ProduceAdmission | undefined> {
+export function* verifyTransaction(
+  deps: ProduceDeps,
+  state: ProduceState,
+): Steps<ProduceAdmission | undefined, Promise<void>> {
   const { request, produced, context } = state;
   if (request.transactionalId === null) return undefined;
   const admission = yield* admitTransaction({

@@ -29,9 +29,6 @@ export interface ProduceDeps {
 
 export type ProduceRequest = RequestOf<typeof Produce>;
 
-/** A step that can pause. It yields a promise to wait for it, or undefined to let the event loop run if necessary. */
-export type Pausable<Result> = Generator<Promise<void> | undefined, Result, undefined>;
-
 export interface ProduceState {
   readonly request: ProduceRequest;
   readonly context: RequestContext;

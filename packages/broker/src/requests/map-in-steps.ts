@@ -1,4 +1,5 @@
 /** Serves the items of a request concurrently without blocking the event loop. */
+import type { Steps } from '@tidelog/base';
 import type { RequestContext } from '@tidelog/net';
 
 const itemsPerStep = 64;
@@ -14,7 +15,7 @@ export async function mapInSteps<Item, Result>(
 ): Promise<Result[]> {
   if (items.length <= itemsPerStep) return await Promise.all(items.map(serve));
   const groups: Promise<Result[]>[] = [];
-  function* startAll(): Generator<void, void> {
+  function* startAll(): Steps {
     for (let at = 0; at < items.length; at += itemsPerStep) {
       const group = Promise.all(items.slice(at, at + itemsPerStep).map(serve));
       // The promise is awaited below, which reports any failure. Attach a handler now so that an earlier failure does

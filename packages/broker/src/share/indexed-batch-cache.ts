@@ -1,5 +1,5 @@
 /** Keeps the batches that share groups acquire in parts, so that the leader decompresses and indexes each only once. */
-import { crc32c, type Chunks, type Stepped } from '@tidelog/base';
+import { crc32c, type Chunks, type Steps } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import {
@@ -57,7 +57,7 @@ export class IndexedBatchCache {
     key: string,
     batch: StoredBatch,
     context: IndexingContext,
-  ): Generator<unknown, IndexedBatch | undefined, undefined> {
+  ): Steps<IndexedBatch | undefined, Promise<void>> {
     let entry = this.#entries.get(key);
     if (entry === undefined) {
       entry = yield* load(batch, maxOrdinaryBytes);
@@ -76,7 +76,7 @@ function keyOf({ topicId, partition }: BatchOwner, { header }: StoredBatch): str
   return [topicId, partition, header.baseOffset, header.partitionLeaderEpoch, header.recordCount, header.crc].join();
 }
 
-function* load({ header, bytes }: StoredBatch, maxBytes: number): Stepped<Entry> {
+function* load({ header, bytes }: StoredBatch, maxBytes: number): Steps<Entry> {
   // A trimmed batch gets a new checksum, which would hide any corruption from the consumer.
   if (header.codec === 'unknown' || (yield* checksumOf(bytes.slice(crcStart))) !== header.crc) return 'corrupt';
   const payload = bytes.slice(batchHeaderLength);
@@ -90,7 +90,7 @@ function* load({ header, bytes }: StoredBatch, maxBytes: number): Stepped<Entry>
   }
 }
 
-function* checksumOf(bytes: Chunks): Stepped<number> {
+function* checksumOf(bytes: Chunks): Steps<number> {
   let crc = 0;
   for (const part of partsOf(bytes)) {
     crc = crc32c(part, crc);
@@ -99,7 +99,7 @@ function* checksumOf(bytes: Chunks): Stepped<number> {
   return crc;
 }
 
-function* copyOf(bytes: Chunks): Stepped<Buffer> {
+function* copyOf(bytes: Chunks): Steps<Buffer> {
   const copy = Buffer.allocUnsafe(bytes.byteLength);
   let position = 0;
   for (const part of partsOf(bytes)) {

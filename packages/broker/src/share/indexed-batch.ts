@@ -1,5 +1,5 @@
 /** Trims a record batch to the part that a share consumer has acquired. See docs/design/share-groups.md. */
-import { Chunks, must, type Stepped } from '@tidelog/base';
+import { Chunks, must, type Steps } from '@tidelog/base';
 import { attributeBits, batchHeaderLength, RecordCursor, writeBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import type { LogBatch } from './core/log-scan.ts';
 import type { OffsetRange } from './core/range-list.ts';
@@ -29,7 +29,7 @@ export class IndexedBatch {
   }
 
   /** @throws ProtocolError INVALID_RECORD if a record is malformed. */
-  static *build(header: BatchHeader, records: Buffer): Stepped<IndexedBatch> {
+  static *build(header: BatchHeader, records: Buffer): Steps<IndexedBatch> {
     const positions: number[] = [];
     const cursor = new RecordCursor(records, header);
     for (let index = 0; cursor.next(); index++) {

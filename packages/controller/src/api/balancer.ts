@@ -1,5 +1,5 @@
 /** Handles the balancer's APIs. Like the reassignment APIs, they need a permission only on the cluster. */
-import type { Stepped } from '@tidelog/base';
+import type { Steps } from '@tidelog/base';
 import { handler, type RequestContext } from '@tidelog/net';
 import { AlterBalancer, DescribeBalancer, ErrorCode, type ResponseInputOf } from '@tidelog/protocol';
 import { decideAlterBalancer, responseWithoutPlan } from '../core/decisions/alter-balancer.ts';
@@ -43,7 +43,7 @@ async function preview(
   request: AlterBalancerRequest,
   context: RequestContext,
 ): Promise<AlterBalancerResponse> {
-  type Outcome = AlterBalancerResponse | Stepped<AlterBalancerResponse>;
+  type Outcome = AlterBalancerResponse | Steps<AlterBalancerResponse>;
   function* prepare(state: DecisionContext): SteppedDecision<Outcome> {
     const intentions = yield* withRequest(state, request);
     if ('errorCode' in intentions)

@@ -8,7 +8,7 @@
  * Images share structure, so each uncommitted batch costs only the memory of its changes. The indexes track the latest
  * image and are rebuilt after a revert, which happens only when leadership is lost.
  */
-import { assert, must, type Stepped } from '@tidelog/base';
+import { assert, must, type Steps } from '@tidelog/base';
 import {
   emptyMetadataImage,
   MetadataDelta,
@@ -65,7 +65,7 @@ export class ControllerState {
   }
 
   /** Replays records into a delta without changing the state. Throws ReplayError if they conflict with the image. */
-  *prepare(records: Iterable<AnyMetadataRecord>): Stepped<Prepared> {
+  *prepare(records: Iterable<AnyMetadataRecord>): Steps<Prepared> {
     const version = this.#version;
     const delta = new MetadataDelta(this.#image);
     for (const record of records) {

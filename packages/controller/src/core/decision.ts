@@ -3,7 +3,7 @@
  * `ControllerResult`. Later decisions see the records immediately, but the response is sent only after they commit.
  */
 import type { Settings } from '@tidelog/config';
-import type { LogEvent, Millis, Random, Stepped } from '@tidelog/base';
+import type { LogEvent, Millis, Random, Steps } from '@tidelog/base';
 import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import type { BrokerSessions } from './broker-sessions.ts';
 import type { MetadataBudget } from './metadata-limits.ts';
@@ -62,7 +62,7 @@ export interface Decision<Response> {
 }
 
 /** A decision that yields after each item of its request. The controller's state does not change between the steps. */
-export type SteppedDecision<Response> = Stepped<Decision<Response>>;
+export type SteppedDecision<Response> = Steps<Decision<Response>>;
 
 export interface PeriodicDecision {
   readonly records: readonly MetadataRecord[];

@@ -1,5 +1,5 @@
 /** Set operations on short lists, such as lists of broker IDs, and stepped operations on the lists of a request. */
-import type { Stepped } from '@tidelog/base';
+import type { Steps } from '@tidelog/base';
 
 /** Returns the elements of `list` that are not in `excluded`, in their original order. */
 export function without<T>(list: readonly T[], excluded: readonly T[]): readonly T[] {
@@ -24,7 +24,7 @@ export function duplicatesOf<T>(list: Iterable<T>): ReadonlySet<T> {
 }
 
 /** Like `Array.prototype.map`, with one step per element. */
-export function* mapEach<T, Result>(list: Iterable<T>, map: (element: T) => Result): Stepped<Result[]> {
+export function* mapEach<T, Result>(list: Iterable<T>, map: (element: T) => Result): Steps<Result[]> {
   const results: Result[] = [];
   for (const element of list) {
     results.push(map(element));
@@ -34,7 +34,7 @@ export function* mapEach<T, Result>(list: Iterable<T>, map: (element: T) => Resu
 }
 
 /** Like `Array.prototype.filter`, with one step per element. */
-export function* filterEach<T>(list: Iterable<T>, isKept: (element: T) => boolean): Stepped<T[]> {
+export function* filterEach<T>(list: Iterable<T>, isKept: (element: T) => boolean): Steps<T[]> {
   const kept: T[] = [];
   for (const element of list) {
     if (isKept(element)) kept.push(element);

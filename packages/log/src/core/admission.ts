@@ -3,7 +3,7 @@
  * offset and a leader epoch, and the broker's timestamp or codec if the topic requires it. Replicated batches are
  * accepted unchanged after a CRC check. These functions modify nothing except the bytes of the batch.
  */
-import { Chunks } from '@tidelog/base';
+import { Chunks, type Steps } from '@tidelog/base';
 import {
   batchHeaderLength,
   codecId,
@@ -121,7 +121,7 @@ export function validateLargeBatch(
   records: Chunks,
   header: BatchHeader,
   options: BatchValidation,
-): Generator<undefined, RecordErrors, undefined> {
+): Steps<RecordErrors> {
   return validateRecordsInSteps(records, header, validationOf(options.config, options));
 }
 

@@ -12,7 +12,7 @@
  * If recent producers need the space, the first share shrinks to the size of an uncrowded log.
  * Clients choose the timestamps, so an old timestamp alone never causes an eviction.
  */
-import { sumOf, type Millis } from '@tidelog/base';
+import { sumOf, type Millis, type Steps } from '@tidelog/base';
 import type { ExpiryClock } from './expiry-clock.ts';
 import type { ProducerEntry } from './producer-entry.ts';
 import { crowdedProducers, crowdedShare } from './producer-limit.ts';
@@ -40,7 +40,7 @@ export interface ProducerBudgetOptions {
   readonly idleMs: Millis;
   readonly clock: () => ExpiryClock;
   /** Runs the steps later, without blocking the event loop. */
-  readonly runInBackground: (steps: Generator<undefined, void>) => void;
+  readonly runInBackground: (steps: Steps) => void;
 }
 
 export class ProducerBudget {
@@ -48,7 +48,7 @@ export class ProducerBudget {
   /** Each log, with the states that are being rebuilt for it. */
   readonly #logs = new Map<BudgetedLog, readonly Producers[]>();
   #max: () => number;
-  #eviction: Generator<undefined, void> | undefined;
+  #eviction: Steps | undefined;
   #added = 0;
   #evicted = 0;
   #unsaved = 0;
@@ -127,14 +127,14 @@ export class ProducerBudget {
     Array.from(this.#evict());
   }
 
-  *#evict(): Generator<undefined, void> {
+  *#evict(): Steps {
     const added = this.#added;
     if (this.isOverThreshold) yield* this.#applyShares();
     this.#added -= added;
     this.#eviction = undefined;
   }
 
-  *#applyShares(): Generator<undefined, void> {
+  *#applyShares(): Steps {
     const max = this.#max();
     const clock = this.#options.clock();
     const isOld = ({ lastTimestamp }: ProducerEntry): boolean => clock.ageOf(lastTimestamp) >= this.#options.idleMs;
@@ -145,7 +145,7 @@ export class ProducerBudget {
     yield* this.#evictBeyond(Math.max(uncrowded, fairShare(sizes, crowdedShare * max)), () => true);
   }
 
-  *#evictBeyond(share: number, mayEvict: (entry: ProducerEntry) => boolean): Generator<undefined, void> {
+  *#evictBeyond(share: number, mayEvict: (entry: ProducerEntry) => boolean): Steps {
     for (const [log, rebuilds] of this.#logs) {
       for (const producers of [log.producers, ...rebuilds]) {
         for (const evicted of producers.evictOldest(share, mayEvict)) {

@@ -1,5 +1,5 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
-import { monitoredLimit, noMetrics, Scheduler, type StateLimit } from '@tidelog/base';
+import { monitoredLimit, noMetrics, Scheduler, type StateLimit, type Steps } from '@tidelog/base';
 import { defaultSettings } from '@tidelog/config';
 import { ProducerBudget } from '../core/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
@@ -67,7 +67,7 @@ export function createContext(
   };
 }
 
-async function runSteps(scheduler: Scheduler, steps: Generator<undefined, void>): Promise<void> {
+async function runSteps(scheduler: Scheduler, steps: Steps): Promise<void> {
   await scheduler.yield();
   await scheduler.run(steps);
 }

@@ -1,5 +1,5 @@
 /** Decides which replicas move, and to which brokers. docs/design/balancer.md explains the rules. */
-import { getOrCreate, must, SeededRandom, type Random, type Stepped } from '@tidelog/base';
+import { getOrCreate, must, SeededRandom, type Random, type Steps } from '@tidelog/base';
 import { moveCauses, type MoveCause } from '@tidelog/protocol';
 import {
   Draft,
@@ -17,7 +17,7 @@ import { orderReplicas } from './replica-order.ts';
 const maxPasses = 6;
 
 /** Returns the moves for all causes in the input. The result depends only on the input. Each step is very short. */
-export function planMoves<P extends PlanPartition>(input: PlanInput<P>): Stepped<Plan<P>> {
+export function planMoves<P extends PlanPartition>(input: PlanInput<P>): Steps<Plan<P>> {
   return new Planner(input).plan();
 }
 
@@ -38,7 +38,7 @@ class Planner<P extends PlanPartition> {
     this.#draft = new Draft(input);
   }
 
-  *plan(): Stepped<Plan<P>> {
+  *plan(): Steps<Plan<P>> {
     for (const partition of this.#input.partitions) {
       this.#partitions.push(this.#draft.load(partition));
       yield;
@@ -89,7 +89,7 @@ class Planner<P extends PlanPartition> {
   }
 
   /** Moves replicas off each volume that is above the `shed` limit, until it is at the `fill` limit. */
-  *#shed(): Stepped<void> {
+  *#shed(): Steps {
     const { shed, fill } = this.#draft.limits;
     const onVolume = new Map<DraftVolume, Position<P>[]>();
     for (const partition of this.#partitions) {
@@ -133,7 +133,7 @@ class Planner<P extends PlanPartition> {
    * Moves each replica that may move to its cheapest broker, until that changes nothing. Without a rebalance, this only
    * corrects the choices of the earlier steps.
    */
-  *#evenOut(): Stepped<void> {
+  *#evenOut(): Steps {
     const positions: Position<P>[] = [];
     // In the order of the partitions, all replicas of the first ones would move, and none of the last ones.
     const random = new SeededRandom(0);
@@ -152,7 +152,7 @@ class Planner<P extends PlanPartition> {
     yield* this.#descend(positions, undefined);
   }
 
-  *#descend(positions: readonly Position<P>[], receivers: Demand['receivers']): Stepped<void> {
+  *#descend(positions: readonly Position<P>[], receivers: Demand['receivers']): Steps {
     for (let pass = 0; pass < maxPasses; pass++) {
       let changes = 0;
       for (const position of positions) {
@@ -168,7 +168,7 @@ class Planner<P extends PlanPartition> {
    * A broker with a few large replicas can have too many bytes, although each is too large to move. It then swaps one
    * for a smaller replica. Returns the number of swaps.
    */
-  *#swapLargeReplicas(positions: readonly Position<P>[], receivers: Demand['receivers']): Stepped<number> {
+  *#swapLargeReplicas(positions: readonly Position<P>[], receivers: Demand['receivers']): Steps<number> {
     const { bytesPerBroker } = this.#draft;
     const large = positions.filter(({ partition }) => partition.input.bytes > bytesPerBroker / 25);
     let swaps = 0;
@@ -221,7 +221,7 @@ class Planner<P extends PlanPartition> {
    * Reports what a lack of disk space keeps a rebalance from doing. A broker that has some replicas and is then full is
    * no reason to wait, because disks can differ in size.
    */
-  *#checkRebalance(): Stepped<void> {
+  *#checkRebalance(): Steps {
     const draft = this.#draft;
     const cause = 'rebalance';
     let isStill = true;
@@ -288,7 +288,7 @@ class Planner<P extends PlanPartition> {
     return Math.min(...this.#draft.candidatesFor(partition).map((broker) => rackMatesOf(partition, broker)));
   }
 
-  *#moves(): Stepped<Move<P>[]> {
+  *#moves(): Steps<Move<P>[]> {
     const byCause = new Map<MoveCause, Move<P>[]>();
     for (const { input, original, replicas, cause = 'rebalance' } of this.#partitions) {
       yield;

@@ -2,7 +2,7 @@
  * Orders the replicas of partitions. The first replica is the preferred leader, and the second is its successor, which
  * the controller elects when the leader stops.
  */
-import { getOrCreate, must, type Stepped } from '@tidelog/base';
+import { getOrCreate, must, type Steps } from '@tidelog/base';
 import { increase, isCandidate, type DraftBroker, type DraftPartition, type DraftTopic } from './draft.ts';
 
 /** Each topic's choices depend on the totals, which the later topics change. */
@@ -14,7 +14,7 @@ export function* orderReplicas<P extends DraftPartition>(
   brokers: readonly DraftBroker[],
   partitions: readonly P[],
   mayReorder: (partition: P) => boolean,
-): Stepped<void> {
+): Steps {
   const totals = new Int32Array(brokers.length);
   const topics = new Map<DraftTopic, TopicLeaders>();
   const free: P[] = [];
@@ -59,7 +59,7 @@ class TopicLeaders {
   }
 
   /** Ends, because each chain of handovers makes the leaders more even. */
-  *spread(): Stepped<void> {
+  *spread(): Steps {
     for (let hasChanged = true; hasChanged;) {
       hasChanged = false;
       for (const broker of this.#handovers.keys()) {
@@ -121,7 +121,7 @@ function* spreadSuccessors(
   brokers: readonly DraftBroker[],
   partitions: readonly DraftPartition[],
   free: readonly DraftPartition[],
-): Stepped<void> {
+): Steps {
   const byLeader = brokers.map(() => ({ partitions: 0, successors: new Int32Array(brokers.length) }));
   for (const partition of partitions) {
     const led = must(byLeader[leaderOf(partition).index]);

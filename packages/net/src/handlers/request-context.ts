@@ -2,7 +2,7 @@
  * A handler's view of its request and connection. The socket is deliberately not exposed: a handler responds by
  * returning a value, delays the next request with `throttle`, and detects a disconnect with `onClose`.
  */
-import type { Millis, StepsTo } from '@tidelog/base';
+import type { Millis } from '@tidelog/base';
 import type { SaslServerAuthenticator } from '../sasl/server-authenticator.ts';
 
 export interface RequestContext {
@@ -54,7 +54,7 @@ export interface RequestContext {
    * later request on this connection starts until it is done, not even a pipelined request, so it may do work that must
    * happen in request order.
    */
-  inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result>;
+  inSteps<Result>(steps: Iterator<unknown, Result>): Result | Promise<Result>;
   /**
    * Throttles the client. The response is sent immediately and carries the throttle time (KIP-219), and no later
    * request on this connection starts until that time has passed.

@@ -12,7 +12,7 @@ import {
   type Millis,
   type PeakUsage,
   type Scheduler,
-  type StepsTo,
+  type Steps,
 } from '@tidelog/base';
 import { ApiVersions, ErrorCode, Metadata, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from '../socket/byte-budget.ts';
@@ -257,7 +257,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     return this.#reservedBytes;
   }
 
-  inSteps<Result>(steps: StepsTo<Result>): Result | Promise<Result> {
+  inSteps<Result>(steps: Iterator<unknown, Result>): Result | Promise<Result> {
     const timed = this.#cost?.timeSteps(steps) ?? steps;
     const result = this.route.scheduler.run(this.#queue === undefined ? timed : markingBusy(this, timed));
     if (!(result instanceof Promise)) return result;
@@ -455,7 +455,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
    * Encodes a large response incrementally and reserves memory as it grows. Aborts if the connection closes or the
    * response memory budget is exhausted.
    */
-  *#encodeInSteps(reply: unknown, rejections: Rejections): Generator<void, Chunks> {
+  *#encodeInSteps(reply: unknown, rejections: Rejections): Steps<Chunks> {
     const encoding = this.route.handler.api.response.encodeInSteps(reply, this.header.apiVersion, rejections);
     for (;;) {
       const next = encoding.next();
@@ -520,7 +520,7 @@ function framed({ handler }: ApiRoute, { apiVersion, correlationId }: CallHeader
 }
 
 /** Wraps `steps` so that `call.isBusy` is true while they wait only for their next time slice. */
-function markingBusy<Result>(call: { isBusy: boolean }, steps: StepsTo<Result>): StepsTo<Result> {
+function markingBusy<Result>(call: { isBusy: boolean }, steps: Iterator<unknown, Result>): Iterator<unknown, Result> {
   return {
     next: () => {
       call.isBusy = false;

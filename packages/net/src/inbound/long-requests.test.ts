@@ -1,3 +1,4 @@
+import type { Steps } from '@tidelog/base';
 import { lazyList, Metadata, Produce } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { bind, handler, type BoundHandler } from '../handlers/handler.ts';
@@ -74,7 +75,7 @@ test('a pipelined request waits while an earlier request on its connection is sp
     Produce,
     [9, 9],
     (_, { transactionalId }, context) => {
-      function* decide(): Generator<void, void> {
+      function* decide(): Steps {
         for (let i = 1; i <= 3; i++) {
           takeTime();
           log.push(`${transactionalId}${i}`);

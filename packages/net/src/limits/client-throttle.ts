@@ -3,7 +3,7 @@
  * connection, receives a throttle time, and mutes the connection for that long. Request time is measured only while a
  * request quota is configured.
  */
-import type { Clock, Millis, StepsTo } from '@tidelog/base';
+import type { Clock, Millis } from '@tidelog/base';
 
 /** Identifies the client that a quota applies to. RequestContext satisfies this interface. */
 export interface ThrottledClient {
@@ -52,7 +52,7 @@ export class RequestCost {
   }
 
   /** Wraps `steps` so that each step is timed. A step inside an already timed section is not counted twice. */
-  timeSteps<Result>(steps: StepsTo<Result>): StepsTo<Result> {
+  timeSteps<Result>(steps: Iterator<unknown, Result>): Iterator<unknown, Result> {
     return {
       next: () => {
         if (this.#busySince !== undefined) return steps.next();

@@ -3,7 +3,7 @@
  * one member: librdkafka skips the records of later members, and Go's decoder fails on other trailing bytes.
  */
 import { promisify } from 'node:util';
-import type { Stepped } from '@tidelog/base';
+import type { Steps } from '@tidelog/base';
 import { codecError, corrupt, unsupported } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize, maxChunk } from './output-chunks.ts';
 import { ReusableDecompressor } from './reusable-decompressor.ts';
@@ -58,7 +58,7 @@ export function gunzip(bytes: Buffer, maxOutputLength: number): Buffer {
   }
 }
 
-export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
+export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Steps<Buffer> {
   return (
     (yield* engine.decompressInSteps(bytes, declaredSize(bytes), maxOutputLength, isShared)) ??
     gunzip(bytes, maxOutputLength)
@@ -66,7 +66,7 @@ export function* gunzipInSteps(bytes: Buffer, maxOutputLength: number, isShared:
 }
 
 /** Like `gunzipInSteps`, but throws INVALID_RECORD if any bytes follow the first member. */
-export function* gunzipMemberInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
+export function* gunzipMemberInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Steps<Buffer> {
   const deflated = bytes.subarray(headerLength(bytes), -trailerBytes);
   const size = declaredSize(bytes);
   // The fallback cannot detect an empty first member, so `tidelog server` requires the handle.

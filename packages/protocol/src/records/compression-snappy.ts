@@ -10,7 +10,7 @@
  * A stream of many tiny blocks is rejected too, because each block costs a call to the decompressor. This does not
  * affect real clients, which write a block under 1 KiB only at the end of a flush.
  */
-import { nativeLibrary, type Stepped } from '@tidelog/base';
+import { nativeLibrary, type Steps } from '@tidelog/base';
 import type * as snappy from 'snappy';
 import { codecError, corrupt, tooLarge } from './compression-errors.ts';
 import { readSnappyBlock, writeSnappyBlock } from './snappy-block.ts';
@@ -57,7 +57,7 @@ export function snappyDecompress(bytes: Buffer, maxOutputLength: number): Buffer
 }
 
 /** Yields between blocks. A raw stream is a single block. */
-export function* snappyDecompressInSteps(bytes: Buffer, maxOutputLength: number): Stepped<Buffer> {
+export function* snappyDecompressInSteps(bytes: Buffer, maxOutputLength: number): Steps<Buffer> {
   const blocks = blocksOf(bytes, maxOutputLength);
   if (blocks.length === 1) return snappyDecompress(bytes, maxOutputLength);
   const out = Buffer.allocUnsafeSlow(blocks.reduce((total, block) => total + declaredLength(block), 0));

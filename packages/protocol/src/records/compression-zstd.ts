@@ -4,7 +4,7 @@
  * is limited.
  */
 import { promisify } from 'node:util';
-import type { Chunks, Stepped } from '@tidelog/base';
+import type { Chunks, Steps } from '@tidelog/base';
 import type { ProtocolError } from '../errors.ts';
 import { codecError, corrupt, tooLarge, unsupported } from './compression-errors.ts';
 import { compressionChunkSize, decompressionChunkSize } from './output-chunks.ts';
@@ -67,7 +67,7 @@ export function zstdDecompress(bytes: Buffer, maxOutputLength: number): Buffer {
   }
 }
 
-export function* zstdDecompressInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Stepped<Buffer> {
+export function* zstdDecompressInSteps(bytes: Buffer, maxOutputLength: number, isShared: boolean): Steps<Buffer> {
   const declared = declaredSize(bytes, maxOutputLength);
   return (
     (yield* engine.decompressInSteps(bytes, declared, maxOutputLength, isShared)) ??

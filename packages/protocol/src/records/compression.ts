@@ -3,7 +3,7 @@
  * declares its decompressed size, that size is checked against the limit before any allocation. Malformed input throws
  * CORRUPT_MESSAGE, and output over the limit throws INVALID_RECORD. Native libraries are loaded on first use.
  */
-import type { Chunks, Stepped } from '@tidelog/base';
+import type { Chunks, Steps } from '@tidelog/base';
 import { unreachable } from '@tidelog/base';
 import type { Codec } from './codec.ts';
 import {
@@ -119,7 +119,7 @@ export function* decompressInSteps(
   input: Chunks,
   maxOutputLength: number,
   { isShared = false, isProduced = false }: { readonly isShared?: boolean; readonly isProduced?: boolean } = {},
-): Stepped<Buffer> {
+): Steps<Buffer> {
   const bytes = joined(input);
   switch (codec) {
     case 'none':

@@ -9,7 +9,7 @@
  *   magic | FLG BD [content size u64] [dictionary id u32] HC | { size u32 | block | [checksum] }* | 0 u32 | [checksum]
  *   block  { token: literals 4 bits, match 4 bits | [more literals] | literals | offset u16 | [more match] }*
  */
-import { runSteps, type Stepped } from '@tidelog/base';
+import { runSteps, type Steps } from '@tidelog/base';
 import { corrupt, tooLarge, unsupported } from './compression-errors.ts';
 import { xxhash32 } from './xxhash32.ts';
 
@@ -58,7 +58,7 @@ export function readLz4Frame(bytes: Buffer, maxOutputLength: number): Buffer {
  * Like `readLz4Frame`, but yields after each block. With `isProduced`, it also rejects frames that liblz4 or the Java
  * consumer cannot read.
  */
-export function* readLz4FrameInSteps(bytes: Buffer, maxOutputLength: number, isProduced: boolean): Stepped<Buffer> {
+export function* readLz4FrameInSteps(bytes: Buffer, maxOutputLength: number, isProduced: boolean): Steps<Buffer> {
   const { isIndependent, maxBlock, blocks, contentSize, contentChecksum } = readFrame(bytes);
   if (isProduced && !isIndependent)
     throw unsupported(codec, 'linked blocks are not supported because the Java consumer cannot read them');

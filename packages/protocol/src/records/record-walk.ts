@@ -7,7 +7,7 @@
  *
  * Only a record that spans a chunk boundary is copied.
  */
-import type { Chunks } from '@tidelog/base';
+import type { Chunks, Steps } from '@tidelog/base';
 import type { BatchHeader } from './batch-header.ts';
 import { unusedOffsetsOf } from './offset-gaps.ts';
 import { PieceCursor } from './piece-cursor.ts';
@@ -92,11 +92,7 @@ export function walkRecords(bytes: Chunks, start: number, walk: RecordWalk): voi
 }
 
 /** Like `walkRecords`, but yields after about `stepBytes`. */
-export function* walkRecordsInSteps(
-  cursor: PieceCursor,
-  walk: RecordWalk,
-  stepBytes: number,
-): Generator<undefined, void, undefined> {
+export function* walkRecordsInSteps(cursor: PieceCursor, walk: RecordWalk, stepBytes: number): Steps {
   // A record with more headers is larger than a step, so it is always the last record of its step.
   walk.maxHeaders = Math.ceil(stepBytes / minHeaderLength);
   for (;;) {
@@ -108,7 +104,7 @@ export function* walkRecordsInSteps(
 }
 
 /** Scans the headers of one record in steps. A compressed batch of a few kilobytes can hold millions of them. */
-function* walkDeferredHeaders(walk: RecordWalk, headers: DeferredHeaders): Generator<undefined, void, undefined> {
+function* walkDeferredHeaders(walk: RecordWalk, headers: DeferredHeaders): Steps {
   const { bytes, start, end, count, recordIndex } = headers;
   walk.deferredHeaders = undefined;
   walk.at = start;

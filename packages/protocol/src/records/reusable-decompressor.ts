@@ -7,7 +7,7 @@
  * callers need a fallback.
  */
 import type { Zlib } from 'node:zlib';
-import { runSteps, type Stepped } from '@tidelog/base';
+import { runSteps, type Steps } from '@tidelog/base';
 import { corrupt, tooLarge } from './compression-errors.ts';
 import { maxChunk } from './output-chunks.ts';
 
@@ -98,11 +98,11 @@ export class ReusableDecompressor {
     declared: number,
     maxOutputLength: number,
     isShared: boolean,
-  ): Stepped<Buffer | undefined> {
+  ): Steps<Buffer | undefined> {
     return this.#run(bytes, declared, maxOutputLength, isShared ? memoryOf : (size) => Buffer.allocUnsafeSlow(size));
   }
 
-  *#run(bytes: Buffer, declared: number, maxOutputLength: number, allocate: Allocate): Stepped<Buffer | undefined> {
+  *#run(bytes: Buffer, declared: number, maxOutputLength: number, allocate: Allocate): Steps<Buffer | undefined> {
     if (!this.isSupported) return undefined;
     const window = this.#options.windowOf?.(bytes);
     const stream = this.#idle.get(window) ?? this.#open();
@@ -196,7 +196,7 @@ function memoryOf(bytes: number): Buffer {
 }
 
 /** Even a copy needs steps, because the first write to each page of a new buffer causes a page fault. */
-function* copyInSteps(source: Buffer, target: Buffer): Stepped<Buffer> {
+function* copyInSteps(source: Buffer, target: Buffer): Steps<Buffer> {
   for (let at = 0; at < source.length; at += stepBytes) {
     source.copy(target, at, at, at + stepBytes);
     yield;

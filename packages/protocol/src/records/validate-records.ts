@@ -5,7 +5,7 @@
  * One invalid record rejects the whole batch. Up to 1,000 invalid records are reported by index (KIP-467).
  * INVALID_TIMESTAMP takes precedence over INVALID_RECORD.
  */
-import { Chunks, must, runSteps } from '@tidelog/base';
+import { Chunks, must, runSteps, type Steps } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression-errors.ts';
@@ -123,7 +123,7 @@ export function* validateRecordsInSteps(
   batch: Chunks,
   header: BatchHeader,
   options: ValidationOptions,
-): Generator<undefined, RecordErrors, undefined> {
+): Steps<RecordErrors> {
   const { codec } = header;
   if (codec === 'unknown' || checkHeaders(batch, header, options) !== undefined)
     return validateRecords(batch, header, options);
@@ -220,7 +220,7 @@ function* validatePayloadInSteps(
   payload: Chunks,
   header: BatchHeader,
   options: ValidationOptions,
-): Generator<undefined, RecordErrors, undefined> {
+): Steps<RecordErrors> {
   const walk = newRecordWalk(header);
   yield* walkRecordsInSteps(new PieceCursor(payload, 0), walk, bytesPerStep);
   return resultOf(walk, header, options) ?? (yield* findRecordErrors(payload, header, options));
@@ -254,7 +254,7 @@ function* findRecordErrors(
   payload: Chunks,
   header: BatchHeader,
   { requireKeys, timestampWindow }: ValidationOptions,
-): Generator<undefined, RecordErrors, undefined> {
+): Steps<RecordErrors> {
   const cursor = new RecordCursor(payload.toBuffer(), header);
   const window = header.timestampType === 'LogAppendTime' ? undefined : timestampWindow;
   const recordErrors: RecordError[] = [];

@@ -5,7 +5,7 @@
  * Decoding is lenient in the same cases as Kafka: unknown tagged fields are skipped, and bytes after the last field are
  * ignored. `decodePrefix` returns where those bytes start.
  */
-import type { Chunks, Stepped } from '@tidelog/base';
+import type { Chunks, Steps } from '@tidelog/base';
 import { EncodeError, ErrorCode, ProtocolError } from '../errors.ts';
 import { closureCodec } from './closure-codec.ts';
 import type { Codec } from './codec.ts';
@@ -121,7 +121,7 @@ export class Message<Value = unknown, Input = unknown> {
   }
 
   /** Like `decode`, but yields after each element of a top-level array of structs. */
-  *decodeInSteps(bytes: Chunks, version: number, offset = 0): Stepped<Value> {
+  *decodeInSteps(bytes: Chunks, version: number, offset = 0): Steps<Value> {
     const decode = (this.#steppedDecoders[version] ??= steppedDecoder(this.#plan(version).root));
     try {
       return (yield* decode(this.#reader(bytes, offset))) as Value;

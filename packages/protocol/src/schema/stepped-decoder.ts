@@ -2,14 +2,14 @@
  * An incremental decoder for messages that are too large to decode without blocking the event loop. It yields after
  * each element of a top-level array of structs. The regular codec reads each element at once.
  */
-import type { Stepped } from '@tidelog/base';
+import type { Steps } from '@tidelog/base';
 import { fieldReader, tagsReader } from './closure-codec.ts';
 import { methodOf, type Struct } from './codec.ts';
 import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Reader } from './reader.ts';
 import { listedStruct, structCodec } from './stepped-encoder.ts';
 
-export type SteppedDecode = (reader: Reader) => Stepped<unknown>;
+export type SteppedDecode = (reader: Reader) => Steps<unknown>;
 
 export function steppedDecoder(struct: StructPlan): SteppedDecode {
   const fields = struct.fields.map((field) => ({

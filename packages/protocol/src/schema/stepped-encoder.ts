@@ -3,6 +3,7 @@
  * It is a generator that yields after each element of an array of structs. A struct without such arrays is written all
  * at once by the regular codec.
  */
+import type { Steps } from '@tidelog/base';
 import { closureCodec, fieldWriter, tagsWriter, type Write } from './closure-codec.ts';
 import { defaultOf, methodOf, rejectStruct, type Codec, type Struct } from './codec.ts';
 import { codeGenerationAllowed, compiledCodec } from './compiled-codec.ts';
@@ -10,7 +11,7 @@ import type { FieldPlan, StructPlan, ValuePlan } from './plan.ts';
 import type { Writer } from './writer.ts';
 
 /** An encoder that yields after each array element. The output accumulates in the writer. */
-export type SteppedEncode = (writer: Writer, value: unknown, visitor?: ElementVisitor) => Generator<void, void>;
+export type SteppedEncode = (writer: Writer, value: unknown, visitor?: ElementVisitor) => Steps;
 
 /** Receives each element of each array of structs, with the struct that has the array. */
 export interface ElementVisitor {
@@ -18,7 +19,7 @@ export interface ElementVisitor {
 }
 
 /** Encodes one field. For an array of structs, returns a generator that yields after each element. */
-type EncodeField = (writer: Writer, struct: Struct, visitor?: ElementVisitor) => Generator<void, void> | void;
+type EncodeField = (writer: Writer, struct: Struct, visitor?: ElementVisitor) => Steps | void;
 
 export function steppedEncoder(struct: StructPlan): SteppedEncode {
   const parts = struct.fields

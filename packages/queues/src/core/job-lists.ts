@@ -1,5 +1,5 @@
 /** Maps the states of jobs to the lists of a `JobTable`, and queries those lists. Nothing here changes a job. */
-import type { Millis } from '@tidelog/base';
+import type { Millis, Steps } from '@tidelog/base';
 import { jobStates, type finishedJobStates } from '@tidelog/protocol';
 import type { JobTable } from './job-table.ts';
 import { keyPrefixes } from './queue-records.ts';
@@ -83,7 +83,7 @@ export class JobScanner {
   }
 
   /** Scans the rows for jobs that match. The queue may change whenever the generator yields. */
-  *findUnchanged(filter: UnchangedJobs, limit: number): Generator<undefined, Buffer[]> {
+  *findUnchanged(filter: UnchangedJobs, limit: number): Steps<Buffer[]> {
     const ids: Buffer[] = [];
     const jobs = this.#table();
     const rows = jobs.lastRow;
@@ -99,7 +99,7 @@ export class JobScanner {
   }
 
   /** Scans all rows for the first jobs after a position. The queue may change whenever the generator yields. */
-  *list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Generator<undefined, JobView[]> {
+  *list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Steps<JobView[]> {
     const jobs = this.#table();
     const lists = listsOf[state];
     if (countOf(jobs, lists) === 0) return [];

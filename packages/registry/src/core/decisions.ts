@@ -1,4 +1,8 @@
-/** Decides what a write changes. Changes are ordered so that every prefix of them leaves a consistent state. */
+/**
+ * Decides what a write changes. Changes are ordered so that every prefix of them leaves a consistent state. If the
+ * state changes between the steps of a decision, the caller must discard the result.
+ */
+import type { Steps } from '@tidelog/base';
 import type { RegistryRecord } from '../registry-store.ts';
 import { maxBatchBytes, maxInt32, maxPrincipalBytes, maxRegistryBytes } from './limits.ts';
 import { maxPurgedIds, maxVersionsPerSubject, recordBytes } from './limits.ts';
@@ -12,9 +16,6 @@ export interface Decision<Result> {
   readonly result: Result;
   readonly changes: readonly Change[];
 }
-
-/** Work for `Scheduler.run`. The state can change between its steps, so the caller must then discard the result. */
-type Task<Result> = Generator<undefined, Result, undefined>;
 
 export interface Registration {
   readonly subject: string;
@@ -129,7 +130,7 @@ export function formatGuid(hash: string): string {
   return hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
 }
 
-export function* deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): Task<Decision<number[]>> {
+export function* deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): Steps<Decision<number[]>> {
   const all = requireVersions(state, subject, true);
   const live = all.filter(({ deleted }) => !deleted);
   if (isPermanent && live.length > 0) {
@@ -149,7 +150,7 @@ export function* deleteVersion(
   subject: string,
   number: number,
   isPermanent: boolean,
-): Task<Decision<number>> {
+): Steps<Decision<number>> {
   const version = requireVersion(state, subject, number, isPermanent || number !== latest);
   const name = `version ${version.version} of subject '${subject}'`;
   if (isPermanent && !version.deleted) {
@@ -166,7 +167,7 @@ function* deleteVersions(
   subject: string,
   versions: Version[],
   isPermanent: boolean,
-): Task<Change[]> {
+): Steps<Change[]> {
   checkWritable(state, subject);
   const removed = new Set(versions);
   const remainsInUse = (id: number): boolean =>
@@ -194,7 +195,7 @@ function* deleteVersions(
 }
 
 /** Removes the records of hard-deleted IDs. An import can no longer be checked against them, so it must avoid them. */
-export function* purgeDeleted(state: RegistryState): Task<Decision<{ purged: number; remaining: number }>> {
+export function* purgeDeleted(state: RegistryState): Steps<Decision<{ purged: number; remaining: number }>> {
   checkWritable(state, globalScope);
   const ids: number[] = [];
   for (const [id, { content }] of state.schemas()) {
@@ -240,7 +241,11 @@ export interface Writer {
 }
 
 /** Encodes changes as one batch, provided that the registry has the capacity for it. */
-export function* encodeBatch(state: RegistryState, changes: readonly Change[], writer: Writer): Task<RegistryRecord[]> {
+export function* encodeBatch(
+  state: RegistryState,
+  changes: readonly Change[],
+  writer: Writer,
+): Steps<RegistryRecord[]> {
   const { principal, hasQuota, isDeleting } = writer;
   let [batchBytes, growth, ownGrowth] = [0, 0, 0];
   const records: RegistryRecord[] = [];

@@ -6,7 +6,7 @@ import {
   type Logger,
   type Metrics,
   type Millis,
-  type StepsTo,
+  type Steps,
 } from '@tidelog/base';
 import type { LimitReport } from '@tidelog/operations';
 
@@ -29,7 +29,7 @@ export class LimitMonitor {
   }
 
   /** Returns the limits whose usage has reached `limitWarningRatio`. */
-  *observe(): StepsTo<readonly LimitReport[]> {
+  *observe(): Steps<readonly LimitReport[]> {
     const { world, logger, metrics } = this.#deps;
     if (world.clock.monotonic() - this.#measuredAt < reuseMs) return this.#nearlyReached;
     const nearlyReached: LimitReport[] = [];

@@ -7,7 +7,7 @@ import {
   schemaRegistryTopic,
   shareStateTopic,
   transactionTopic,
-  type Stepped,
+  type Steps,
 } from '@tidelog/base';
 import {
   addressFindings,
@@ -43,7 +43,7 @@ export interface Summarized {
   readonly replicationThrottle: number | undefined;
 }
 
-export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions): Stepped<Summarized> {
+export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions): Steps<Summarized> {
   const { topics, configs, cluster } = image;
   const { settings } = options;
   const minIsrOf = (topic: string): number =>
@@ -114,7 +114,7 @@ function lowMinIsrs(
     .filter(({ topic, actual, expected }) => topics.get(topic) !== undefined && actual < expected);
 }
 
-function* emptyBrokers(image: MetadataImage): Stepped<number[]> {
+function* emptyBrokers(image: MetadataImage): Steps<number[]> {
   const empty = new Set(Array.from(image.cluster.aliveBrokers(), ({ id }) => id));
   for (const id of cordonedBrokers(image)) empty.delete(id);
   const used = new Set<number>();

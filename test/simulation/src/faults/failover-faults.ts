@@ -7,7 +7,7 @@ import { dataVolume, loadTopic } from '../cluster/settings.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Volume } from '../world/sim-disk.ts';
 import type { Fault } from './fault.ts';
-import { elect, endOf, replicaOf, stagedFault, type Stage, type Steps } from './staged-fault.ts';
+import { elect, endOf, replicaOf, stagedFault, type Stage, type FaultScript } from './staged-fault.ts';
 
 const directory = `${dataVolume}/${loadTopic}-0`;
 
@@ -130,7 +130,7 @@ export const shortenedSegment: Fault = stagedFault('shortened segment', function
 /**
  * Makes the follower lag while it stays in the ISR. The follower is left with uncommitted records from its last fetch.
  */
-function* makeFollowerLag(stage: Stage): Steps {
+function* makeFollowerLag(stage: Stage): FaultScript {
   const follower = followerOf(stage);
   stage.held.add(follower);
   yield 1000;
@@ -141,12 +141,12 @@ function* makeFollowerLag(stage: Stage): Steps {
  * Elects the follower. Blocks the former leader's fetches, so that the former leader does not yet learn where its log
  * diverges.
  */
-function* depose(stage: Stage): Steps {
+function* depose(stage: Stage): FaultScript {
   stage.held.add(stage.leader);
   yield* elect(stage, followerOf(stage));
 }
 
-function* truncate({ held }: Stage, node: SimNode): Steps {
+function* truncate({ held }: Stage, node: SimNode): FaultScript {
   const end = endOf(node);
   held.clear();
   yield () => endOf(node) < end;

@@ -14,7 +14,7 @@ import { inSyncEverywhere } from './loss-budget.ts';
  * A fault script, written as a generator. Each yielded value is a delay or a condition to wait for. The script is
  * aborted if a condition does not become true in time.
  */
-export type Steps = Generator<Millis | (() => boolean), void, void>;
+export type FaultScript = Generator<Millis | (() => boolean), void, void>;
 
 export interface Stage extends FaultContext {
   /** The leader of partition 0 of the load topic when the script starts. */
@@ -32,7 +32,7 @@ const pollIntervalMs: Millis = 5;
 const latencyMs: Millis = 2 * pollIntervalMs;
 const timeoutMs: Millis = 10_000;
 
-export function stagedFault(name: string, stepsOf: (stage: Stage) => Steps): Fault {
+export function stagedFault(name: string, stepsOf: (stage: Stage) => FaultScript): Fault {
   const inFlight = new WeakSet<FaultContext>();
   return {
     name,
@@ -52,7 +52,7 @@ export function stagedFault(name: string, stepsOf: (stage: Stage) => Steps): Fau
   };
 }
 
-function play(stage: Stage, steps: Steps, onEnd: () => void): void {
+function play(stage: Stage, steps: FaultScript, onEnd: () => void): void {
   const { scheduler } = stage.cluster;
   let step = steps.next();
   let since = scheduler.now;
@@ -105,7 +105,7 @@ export function endOf(node: SimNode): number {
 }
 
 /** Makes the node the preferred leader and triggers a preferred leader election. */
-export function* elect({ admin, leader, followers, note }: Stage, node: SimNode): Steps {
+export function* elect({ admin, leader, followers, note }: Stage, node: SimNode): FaultScript {
   note(`the operator moves leadership to node ${node.id}`);
   const replicas = [...new Set([node, leader, ...followers])].map(({ id }) => id);
   admin.reassign({ topic: loadTopic, partition: 0, replicas });

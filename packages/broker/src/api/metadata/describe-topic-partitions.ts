@@ -1,7 +1,7 @@
 /**
  * Handles DescribeTopicPartitions v0 (KIP-966): partitions and their eligible leader replicas, paginated by a cursor.
  */
-import { isInternalTopic, zeroUuid } from '@tidelog/base';
+import { isInternalTopic, zeroUuid, type Steps } from '@tidelog/base';
 import type { MetadataImage, TopicImage } from '@tidelog/metadata';
 import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeTopicPartitions, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
@@ -32,7 +32,7 @@ function* describePage(
   deps: DescribeTopicPartitionsDeps,
   request: RequestOf<typeof DescribeTopicPartitions>,
   context: RequestContext,
-): Generator<void, Response> {
+): Steps<Response> {
   const image = deps.image();
   const { listenerName } = context;
   const withdrawnId = sendsClientsAway(deps, context) ? deps.nodeId : -1;

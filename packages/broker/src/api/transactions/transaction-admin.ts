@@ -1,6 +1,6 @@
 /** Handles the requests that list and describe transactions and producers (KIP-664). */
 import { compilePattern, transactionStatuses, type Pattern, type TransactionStatus } from '@tidelog/coordinator';
-import type { Clock, Millis } from '@tidelog/base';
+import type { Clock, Millis, Steps } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import { DescribeTransactions, ErrorCode, ListTransactions, type ResponseInputOf } from '@tidelog/protocol';
 import { hasActiveBroker } from '../../cluster-view.ts';
@@ -61,7 +61,7 @@ function* matchAll<T extends { readonly transactionalId: string }>(
   pattern: Pattern,
   candidates: readonly T[],
   clock: Clock,
-): Generator<void, T[] | undefined> {
+): Steps<T[] | undefined> {
   const matching: T[] = [];
   let spentMs = 0;
   let trimAtMs = trimAfterMs;

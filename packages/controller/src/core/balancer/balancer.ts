@@ -5,7 +5,7 @@
  *
  * It keeps no plan between rounds, so a controller failover loses only its timers.
  */
-import { counted, must, sameList, type LogEvent, type Millis, type Stepped, type Uuid } from '@tidelog/base';
+import { counted, must, sameList, type LogEvent, type Millis, type Steps, type Uuid } from '@tidelog/base';
 import { balancerThrottle, type BalancerIntentions } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
@@ -91,7 +91,7 @@ export class Balancer {
    * Returns the steps that plan the requests among these intentions, even if they have to wait. Returns undefined until
    * the brokers have reported their log sizes.
    */
-  preview(context: DecisionContext, intentions: BalancerIntentions): Stepped<Preview> | undefined {
+  preview(context: DecisionContext, intentions: BalancerIntentions): Steps<Preview> | undefined {
     const reports = context.sessions.storage.collectSizes(activeBrokers(context.image), context.now);
     if (reports === undefined) return undefined;
     const found = findCauses(context, intentions, this.#history);

@@ -1,5 +1,5 @@
 /** Adds intentions for requests and for joining and lost brokers, and deletes them when they are fulfilled. */
-import { schemaRegistryTopic, shareStateTopic, transactionTopic, type Stepped, type Uuid } from '@tidelog/base';
+import { schemaRegistryTopic, shareStateTopic, transactionTopic, type Steps, type Uuid } from '@tidelog/base';
 import { ConfigResourceType } from '@tidelog/config';
 import {
   noIntentions,
@@ -34,7 +34,7 @@ export function planLoss({ image: { balancer } }: DecisionContext, brokerId: num
 export function* withRequest(
   context: DecisionContext,
   request: AlterBalancerRequest,
-): Stepped<BalancerIntentions | Rejection> {
+): Steps<BalancerIntentions | Rejection> {
   const { image, index } = context;
   const { drainBrokers, growTo, throttle } = request;
   if (throttle < 0 || growTo < 0) return rejection(ErrorCode.INVALID_REQUEST, 'throttle and growTo must be positive.');

@@ -1,5 +1,5 @@
 /** Combines the metadata image with the brokers' log sizes into the input of the planner. */
-import { getOrCreate, zeroUuid, type Stepped, type Uuid } from '@tidelog/base';
+import { getOrCreate, zeroUuid, type Steps, type Uuid } from '@tidelog/base';
 import {
   isReassigning,
   LeaderRecoveryState,
@@ -50,7 +50,7 @@ export function partitionKey(topicId: Uuid, partition: number): string {
 }
 
 /** Reads the controller's mutable state at once. The steps use only the immutable image. */
-export function planInputOf(context: DecisionContext, sources: Sources): Stepped<PlanInput<PartitionToPlan>> {
+export function planInputOf(context: DecisionContext, sources: Sources): Steps<PlanInput<PartitionToPlan>> {
   const { image, index, settings } = context;
   const { causes, reports } = sources;
   const volumes = volumesByDirectory(sources);
@@ -75,7 +75,7 @@ export function planInputOf(context: DecisionContext, sources: Sources): Stepped
   })();
 }
 
-export function* movesInProgress({ partitions }: PlanInput<PartitionToPlan>): Stepped<MovingPartition[]> {
+export function* movesInProgress({ partitions }: PlanInput<PartitionToPlan>): Steps<MovingPartition[]> {
   return (yield* filterEach(partitions, ({ movingFor }) => movingFor !== undefined)) as MovingPartition[];
 }
 
@@ -116,7 +116,7 @@ function* partitionsOf(
   image: MetadataImage,
   { causes, reports, rebalanced }: Sources,
   volumes: ReadonlyMap<Uuid, ProjectedVolume>,
-): Stepped<PartitionToPlan[]> {
+): Steps<PartitionToPlan[]> {
   const copiesByKey = new Map<string, Copy[]>();
   for (const [brokerId, { logSizes }] of reports) {
     for (const { topicId, partition, directoryId, bytes } of logSizes) {

@@ -1,5 +1,5 @@
 /** Summarizes a plan and the moves in progress for DescribeBalancer, a dry run and the metrics. */
-import { getOrCreate, must, type Millis, type Stepped } from '@tidelog/base';
+import { getOrCreate, must, type Millis, type Steps } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { Plan, PlanInput } from '@tidelog/metadata/planner';
 import { maxListedMoves, type AlterBalancer, type MoveCause, type ResponseOf } from '@tidelog/protocol';
@@ -22,7 +22,7 @@ export function* reportOf(
   inProgress: readonly MovingPartition[],
   plan: Plan<PartitionToPlan>,
   explainMove: ExplainMove = () => undefined,
-): Stepped<Report> {
+): Steps<Report> {
   const report = new ReportBuilder();
   // A move that the plan redirects counts only once.
   const planned = new Set(plan.moves.map(({ partition }) => partition));
@@ -51,7 +51,7 @@ export function* reportOf(
 export function* loadsOf(
   { brokers, partitions }: PlanInput<PartitionToPlan>,
   { moves }: Plan<PartitionToPlan>,
-): Stepped<Response['brokers']> {
+): Steps<Response['brokers']> {
   const none = { replicas: 0, leaders: 0, bytes: 0 };
   const loads = new Map(
     brokers.map(({ id, rack }) => [id, { brokerId: id, rack, before: { ...none }, after: { ...none } }]),

@@ -1,5 +1,5 @@
 /** One round of the balancer: it plans from one metadata image, and then starts the moves that fit. */
-import { counted, must, type LogEvent, type Stepped, type Uuid } from '@tidelog/base';
+import { counted, must, type LogEvent, type Steps, type Uuid } from '@tidelog/base';
 import { balancerThrottle, type MetadataRecord } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
@@ -50,7 +50,7 @@ function* plan(
   { image, settings, now }: DecisionContext,
   { causes, shedding, progress, onReport }: RoundOptions,
   inputSteps: ReturnType<typeof planInputOf>,
-): Stepped<Planned> {
+): Steps<Planned> {
   const input = yield* inputSteps;
   const result = yield* planMoves({ ...input, isIncremental: true });
   const inProgress = yield* movesInProgress(input);
@@ -72,7 +72,7 @@ function* plan(
   };
 }
 
-function* execute(first: DecisionContext, options: RoundOptions, planning: Stepped<Planned>): Round {
+function* execute(first: DecisionContext, options: RoundOptions, planning: Steps<Planned>): Round {
   const { causes, rebalanced } = options;
   const { cluster, balancer } = first.image;
   /** The partitions are checked one by one, when their move starts. */
@@ -117,7 +117,7 @@ function shedDirectoriesOf({ cause, partition, replicas }: PlannedMove): Uuid[] 
   return (partition.directories ?? []).filter((_, at) => !replicas.includes(must(partition.replicas[at])));
 }
 
-function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly MovingPartition[]): Stepped<PlannedMove[]> {
+function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly MovingPartition[]): Steps<PlannedMove[]> {
   const windows = new CopyWindows();
   for (const { image, bytes, movingFor } of inProgress) {
     for (const id of without(image.addingReplicas, image.isr)) windows.add(movingFor, id, bytes);
@@ -132,7 +132,7 @@ function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly Movi
 }
 
 /** Returns the topics whose partitions all have their requested replication factor. */
-function* resizedTopicsOf(partitions: readonly PartitionToPlan[]): Stepped<ReadonlySet<Uuid>> {
+function* resizedTopicsOf(partitions: readonly PartitionToPlan[]): Steps<ReadonlySet<Uuid>> {
   const requested = new Set<Uuid>();
   const unfinished = new Set<Uuid>();
   for (const { topicId, replicationFactor, replicas, isReassigning } of partitions) {

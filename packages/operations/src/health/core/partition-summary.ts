@@ -1,5 +1,5 @@
 /** Classifies partitions by the state of their leader and ISR, and by the placement of their replicas. */
-import type { Stepped } from '@tidelog/base';
+import type { Steps } from '@tidelog/base';
 import type { PartitionSet, PartitionSummary } from './node-report.ts';
 
 interface PartitionReplicas {
@@ -22,7 +22,7 @@ export function* summarizePartitions(
   topics: Iterable<TopicReplicas>,
   minIsrOf: (topic: string) => number,
   domains: ReadonlyMap<number, readonly string[]> = new Map(),
-): Stepped<PartitionSummary> {
+): Steps<PartitionSummary> {
   const [offline, underMinIsr, underReplicated] = [new Collector(), new Collector(), new Collector()];
   const [concentrated, unreplicated] = [new Collector(), new Collector()];
   let criticalDomain: string | undefined;
