@@ -180,7 +180,7 @@ test('a broker that a heartbeat response has fenced stops leading before its met
 
 test.each([
   ['is fenced', () => ({ isCaughtUp: false, isFenced: true })],
-  ['is superseded', () => ({ isSuperseded: true })],
+  ['is demoted with stale metadata', () => ({ shouldWithdraw: true })],
   ['reaches neither the controller nor its follower', () => expect.unreachable('the heartbeat is lost')],
 ])('a leader that %s fails the requests that are waiting, and resumes afterward', async (_, onHeartbeat) => {
   const real = createLoopWorld();
@@ -235,32 +235,32 @@ test.each([{ fenced: true }, { inControlledShutdown: true }])(
 );
 
 test.each([
-  { situation: 'an unfenced broker lists the unfenced brokers', fenced: false, isSuperseded: false, ids: [1, 2] },
+  { situation: 'an unfenced broker lists the unfenced brokers', fenced: false, shouldWithdraw: false, ids: [1, 2] },
   {
     situation: 'a broker that its shutdown has fenced lists itself too',
     fenced: true,
-    isSuperseded: false,
+    shouldWithdraw: false,
     ids: [2, 1],
   },
   {
     situation: 'a broker that has withdrawn lists all brokers',
     fenced: false,
-    isSuperseded: true,
+    shouldWithdraw: true,
     ids: [1, 2, 3],
   },
-])('$situation', async ({ fenced, isSuperseded, ids }) => {
+])('$situation', async ({ fenced, shouldWithdraw, ids }) => {
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;
   const endPoints = [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }];
-  standalone.onHeartbeat = () => ({ isSuperseded });
+  standalone.onHeartbeat = () => ({ shouldWithdraw });
   standalone.register(1, [], { endPoints, fenced });
   standalone.register(2, [], { endPoints });
   standalone.register(3, [], { endPoints, fenced: true });
   await until(() => replicas.image.cluster.broker(3) !== undefined, 'the registrations');
-  if (isSuperseded) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
+  if (shouldWithdraw) await until(() => replicas.withdrawal !== 'none', 'the withdrawal');
   const { brokers } = await standalone.request(Metadata, { topics: [] });
   expect(new Set(brokers.map(({ nodeId }) => nodeId))).toEqual(new Set(ids));
-  expect(standalone.broker.isWithdrawn).toBe(isSuperseded);
+  expect(standalone.broker.isWithdrawn).toBe(shouldWithdraw);
 });
 
 test('a leader that has withdrawn refers its clients to the next active in-sync replica', async () => {
@@ -281,7 +281,7 @@ test('a leader that has withdrawn refers its clients to the next active in-sync 
     withIsr(3, [1, 4, 2]),
     { ...withIsr(4, [1, 2, 3]), leader: 3 },
   );
-  standalone.onHeartbeat = () => ({ isSuperseded: true });
+  standalone.onHeartbeat = () => ({ shouldWithdraw: true });
   await until(() => replicas.image.topics.get('t') !== undefined && replicas.withdrawal !== 'none', 'the withdrawal');
   const { topics } = await standalone.request(Metadata, { topics: null });
   expect(topics[0]?.partitions).toMatchObject([
@@ -298,7 +298,7 @@ test('a fenced leader learns of its fencing from a follower that has withdrawn',
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;
   const endPoints = [{ name: 'PLAINTEXT', host: 'host', port: 9092, securityProtocol: 0 }];
-  standalone.onHeartbeat = () => ({ isSuperseded: true });
+  standalone.onHeartbeat = () => ({ shouldWithdraw: true });
   standalone.register(2, [], { endPoints });
   standalone.register(3, [], { endPoints, fenced: true });
   await until(() => replicas.image.cluster.broker(3) !== undefined && replicas.withdrawal !== 'none', 'the withdrawal');
@@ -325,7 +325,7 @@ test('a superseded broker keeps leading a partition that has no other ISR member
   standalone = await StandaloneBroker.start();
   const { replicas } = standalone.broker;
   standalone.commit({ type: 'topic', name: 't', topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
-  standalone.onHeartbeat = () => ({ isSuperseded: true });
+  standalone.onHeartbeat = () => ({ shouldWithdraw: true });
   await until(() => replicas.withdrawal === 'replicated' && replicas.isSettled, 'the withdrawal');
   expect(replicas.get('t', 0)?.core.checkAppend(-1)).toBe(ErrorCode.NONE);
   // The clients of a sole broker keep their connections.

@@ -57,7 +57,7 @@ import { BrokerSessions } from './core/broker-sessions.ts';
 import { ControllerState } from './core/controller-state.ts';
 import { changesPerBatch, type Decision, type DecisionContext, type SteppedDecision } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
-import { decideFenceStaleBroker, isControllerCutOff } from './core/decisions/fence-stale-brokers.ts';
+import { decideFenceStaleBroker, isControllerIsolated } from './core/decisions/fence-stale-brokers.ts';
 import { isOwnBrokerUnhealed } from './core/decisions/heal-brokers.ts';
 import { mapEach } from './core/lists.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
@@ -518,9 +518,9 @@ export class Controller {
   #fenceStaleBrokers(now: Millis): void {
     const { clock } = this.#options.world;
     const startedAt = clock.monotonic();
-    const isCutOff = (context: DecisionContext, nodeId: number) => isControllerCutOff({ ...context, now }, nodeId);
+    const isIsolated = (context: DecisionContext, nodeId: number) => isControllerIsolated({ ...context, now }, nodeId);
     const suspicion = 'it receives no heartbeats from several brokers, so its own network may be faulty';
-    while (this.isActive && !this.#resignIf(isCutOff, suspicion)) {
+    while (this.isActive && !this.#resignIf(isIsolated, suspicion)) {
       const stale = decideFenceStaleBroker({ ...this.#context(), now });
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;

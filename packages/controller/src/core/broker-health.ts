@@ -201,7 +201,7 @@ export class BrokerHealth {
   }
 
   /** Returns true if the broker is demoted, and may not have applied the records that moved its leaderships. */
-  isSuperseded(broker: BrokerImage, now: Millis): boolean {
+  shouldWithdraw(broker: BrokerImage, now: Millis): boolean {
     const report = this.#reportOf(broker, now);
     return broker.demotion !== Demotion.NONE && report !== undefined && lagsOnMetadata(report);
   }

@@ -7,7 +7,7 @@ import { handler, type RequestContext } from '@tidelog/net';
 import { DescribeTopicPartitions, ErrorCode, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { authorizedOperations, type Authorizer } from '@tidelog/security';
 import { leaderError, leaderFor, offlineReplicas } from '../../cluster-view.ts';
-import { sendsClientsAway } from './metadata.ts';
+import { hasWithdrawn } from './metadata.ts';
 
 export interface DescribeTopicPartitionsDeps {
   readonly nodeId: number;
@@ -35,7 +35,7 @@ function* describePage(
 ): Steps<Response> {
   const image = deps.image();
   const { listenerName } = context;
-  const withdrawnId = sendsClientsAway(deps, context) ? deps.nodeId : -1;
+  const withdrawnId = hasWithdrawn(deps, context) ? deps.nodeId : -1;
   const names = request.topics.length > 0 ? request.topics.map(({ name }) => name) : topicNames(image);
   const from = request.cursor;
   const distinct = [...new Set(names)].filter((name) => from === null || name >= from.topicName);

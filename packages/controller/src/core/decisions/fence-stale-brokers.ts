@@ -59,7 +59,7 @@ export function decideFenceStaleBroker(context: DecisionContext): StaleBroker | 
  * brokers in several failure domains are silent at once. A successor that has never heard from the same brokers fences
  * them, unless it hears from no broker outside its own domains either.
  */
-export function isControllerCutOff({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
+export function isControllerIsolated({ image, sessions, now }: DecisionContext, nodeId: number): boolean {
   const expired = sessions.expired(now);
   if (expired.length === 0) return false;
   const others = [...image.cluster.brokers.values()].filter(({ id, fenced }) => id !== nodeId && !fenced);

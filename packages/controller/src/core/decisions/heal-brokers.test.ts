@@ -4,7 +4,7 @@ import { Demotion } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type BrokerOptions } from '../../testing/core-harness.ts';
 import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
-import { decideFenceStaleBroker, isControllerCutOff } from './fence-stale-brokers.ts';
+import { decideFenceStaleBroker, isControllerIsolated } from './fence-stale-brokers.ts';
 import { decideHealBrokers, isOwnBrokerUnhealed } from './heal-brokers.ts';
 
 type Heartbeat = NonNullable<Parameters<CoreHarness['heartbeat']>[1]>;
@@ -333,7 +333,10 @@ describe('stale metadata', () => {
     const stale = appendRecord(cluster);
     cluster.run(60, { ...firstRecovered, 1: stale });
     expect([cluster.demotions[0], isFenced(cluster), cluster.leaders]).toEqual([METADATA_STALLED, false, [2, 2, 3]]);
-    expect([cluster.heartbeat(1, stale).isSuperseded, cluster.heartbeat(1).isSuperseded]).toEqual([true, undefined]);
+    expect([cluster.heartbeat(1, stale).shouldWithdraw, cluster.heartbeat(1).shouldWithdraw]).toEqual([
+      true,
+      undefined,
+    ]);
   });
 
   it('is not a fault if only a minority of the brokers has the record', () => {
@@ -456,13 +459,13 @@ describe('failure domains', () => {
   });
 
   it.each([
-    { silent: [2, 5], isCutOff: false },
-    { silent: [2, 3], isCutOff: true },
-  ])('makes the controller suspect itself only if several racks are silent: %j', ({ silent, isCutOff }) => {
+    { silent: [2, 5], isIsolated: false },
+    { silent: [2, 3], isIsolated: true },
+  ])('makes the controller suspect itself only if several racks are silent: %j', ({ silent, isIsolated }) => {
     const cluster = sixBrokers();
     cluster.run(8, from(silent, 'silent'));
     cluster.now += 1000;
-    expect(isControllerCutOff(cluster.context, 1)).toBe(isCutOff);
+    expect(isControllerIsolated(cluster.context, 1)).toBe(isIsolated);
   });
 
   it.each([

@@ -11,7 +11,7 @@ import { redundancyFindings } from './redundancy.ts';
 const replicaFailures: Readonly<Record<string, string>> = {
   'node-down': 'is down',
   'node-unresponsive': 'does not respond',
-  'network-partition': 'is cut off from other nodes',
+  'network-partition': 'is isolated from other nodes',
   'broker-fenced': 'is fenced',
   'disk-failed': 'cannot use a log directory',
   'disk-full': 'has a full disk',
