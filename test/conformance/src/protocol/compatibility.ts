@@ -89,7 +89,7 @@ for applications.
 | 1001 | DescribeNode | Both | Returns the node's wall clock and disk state. | \`ClusterAction\` |
 | | | | Returns its health report or events too. | \`Describe\` and \`DescribeConfigs\` |
 | 1002 | DescribeRecordAges | Brokers | Returns record ages for the lag in seconds. | \`Describe\` on the topic |
-| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](../design/replication.md#self-healing). | \`ClusterAction\` |
+| 1003 | ProbeBroker | Brokers | Tests a [demoted broker](../design/replication.md#broker-states). | \`ClusterAction\` |
 | 1004 | BackupRound | Controllers | Coordinates a checkpoint of the backup. | \`ClusterAction\` |
 | 1005 | PromoteCluster | Brokers | Makes a restored cluster the owner of its bucket. | \`Alter\` |
 | 1006 | RestoreTopic | Brokers | Restores a topic from the backup. | \`Alter\` |
