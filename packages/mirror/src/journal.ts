@@ -16,7 +16,7 @@ import type { MirrorOptions } from './options.ts';
 import { PartitionReader } from './partition-reader.ts';
 
 const config = { 'cleanup.policy': 'compact', 'segment.bytes': 2 * 1024 * 1024, 'delete.retention.ms': 600_000 };
-/** Version 2 has added checkpoints with gaps, which an older mirror would continue with other offsets. */
+/** The format of the entries. A mirror rejects a journal with a higher version. */
 const version = 2;
 /** After any other error, the next transaction may succeed. */
 const permanentErrors = new Set<KafkaErrorCode>([

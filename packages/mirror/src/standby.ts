@@ -1,5 +1,5 @@
 /** Inspects and promotes a target whose source is lost. It reads only the journal and the target. */
-import { counted, mapConcurrently, randomUuid, sleep, type Millis } from '@tidelog/base';
+import { counted, mapConcurrently, must, randomUuid, sleep, type Millis } from '@tidelog/base';
 import { concurrentRequests } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { findingsOf, problemOf, type Findings, type Problem } from './core/problems.ts';
@@ -70,17 +70,12 @@ export async function inspectStandby(options: MirrorOptions, journal: Journal): 
     }
     const copies = journal.partitionsInto(topic);
     partitions.push(...copies);
-    if (areCutOver(copies)) continue;
-    pendingTopics.push(name);
-    if (journal.get(`settings/${name}`) === undefined) {
-      const advice = 'After the cutover, set max.message.bytes and message.timestamp.* with "tidelog configs"';
-      warnings.push(problemOf(name, `an older mirror has not saved its final settings. ${advice}`));
-    }
+    if (!areCutOver(copies)) pendingTopics.push(name);
   }
   if (pendingTopics.length === 0 && partitions.length === 0) {
     problems.push(problemOf(options.name, 'the target lists none of the copies. Check its ACLs'));
   }
-  const withheld = await findWithheld(options.target, partitions, (topic) => journal.get(`settings/${topic}`) ?? {});
+  const withheld = await findWithheld(options.target, partitions, (topic) => must(journal.get(`settings/${topic}`)));
   warnings.push(...lostOffsets(partitions), ...changedOffsets(partitions), ...withheld);
   return { pendingTopics, partitions, problems, warnings };
 }
@@ -92,8 +87,7 @@ async function promote(options: MirrorOptions, journal: Journal): Promise<Findin
   await mapConcurrently(pending, concurrentRequests, async (partition) => {
     partition.abandonAfter(await findEndOfCopy(options, partition));
   });
-  const withSettings = pendingTopics.filter((topic) => journal.get(`settings/${topic}`) !== undefined);
-  await completeCutover(options, journal, withSettings, pending);
+  await completeCutover(options, journal, pendingTopics, pending);
 
   // Without the source, only the copied ACLs name its users.
   const principals = await checkPrincipals(options.target, options.target);

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { forceCutOver } from './standby.ts';
 import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
 
 async function groupState(mirror: TestMirror): Promise<string | undefined> {
@@ -65,12 +64,6 @@ test.concurrent('a journal with missing entries or a newer format is reported', 
   const entries = await mirror.to.records(journal);
   const overwrite = (prefix: string, value: string | null) =>
     mirror.to.produce(journal, [{ key: entries.find(({ key }) => key?.startsWith(prefix))?.key ?? '', value }]);
-  await overwrite('settings/', null);
-  expect(await forceCutOver(mirror.options)).toEqual({
-    problems: [],
-    warnings: lines(/the copied records/, /^orders: .*final settings/, /beyond the copy/),
-  });
-  expect(await mirror.status()).toMatchObject({ state: 'cut-over' });
   await overwrite('page/', null);
   await expect(mirror.status()).rejects.toThrow('has lost records');
   await overwrite('version', '99');
