@@ -69,7 +69,7 @@ export function whyIneffective(setting: DynamicSetting, layout?: NodeLayout): st
     const definition = topic.get(name) ?? group.get(name) ?? clientMetrics.get(name);
     return definition && whyIgnored(definition, text);
   }
-  // Earlier versions accepted some of these keys, so they can still be in the metadata.
+  // A controller of another version may have accepted such a key.
   if (brokerDefinition(name)?.update === 'read-only') return 'it is read only from the static configuration';
   if (name === 'unclean.leader.election.enable' && resourceName !== '') {
     return 'the controller uses only the topic setting and the cluster-wide default';

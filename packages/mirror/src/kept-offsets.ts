@@ -5,7 +5,7 @@ import { offsetGapsFeature } from '@tidelog/protocol';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import type { MirrorOptions } from './options.ts';
 
-/** Gaps are `disabled` on an upgraded Tidelog cluster until its feature level is raised, and `unsupported` on Kafka. */
+/** Gaps are `disabled` on a Tidelog cluster whose feature level is 0, and `unsupported` on Kafka. */
 export type GapSupport = 'enabled' | 'disabled' | 'unsupported';
 
 export async function gapSupportOf({ target, merge }: MirrorOptions, attempts: AdminOptions = {}): Promise<GapSupport> {

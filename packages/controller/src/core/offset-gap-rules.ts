@@ -17,8 +17,8 @@ export function checkOffsetGapsConfig(image: MetadataImage, { topic, next }: Top
   if ((image.features.get(offsetGapsFeature) ?? 0) > 0) return undefined;
   return rejection(
     ErrorCode.INVALID_CONFIG,
-    `${gapsKey} requires ${offsetGapsFeature} level 1. Upgrade every node, and then run ` +
-      `"tidelog features upgrade --feature ${offsetGapsFeature}=1".`,
+    `${gapsKey} requires ${offsetGapsFeature} level 1. ` +
+      `Run "tidelog features upgrade --feature ${offsetGapsFeature}=1".`,
   );
 }
 
@@ -31,7 +31,6 @@ export function checkOffsetGapsDowngrade(image: MetadataImage, { isUnsafe }: { i
   if (isUnsafe) return undefined;
   return rejection(
     ErrorCode.INVALID_UPDATE_VERSION,
-    'An older broker discards its replica of a log with skipped offsets. If no mirrored topic remains, request an ' +
-      'unsafe downgrade.',
+    'Logs may still have skipped offsets. If no mirrored topic remains, request an unsafe downgrade.',
   );
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
-test('only the owner can access the metadata log, also in a directory from an older version', async () => {
+test('only the owner can access the metadata log, also after its permissions were widened', async () => {
   await using cluster = await createCluster({ storage: 'disk' });
   const paths = (): string[] =>
     readdirSync(cluster.directory, { recursive: true, encoding: 'utf8' })

@@ -185,7 +185,7 @@ describe.each(['previousBrokerEpoch', 'syncedBrokerEpoch'])('an interrupted star
     expect(isEligibleWith(servedEpoch)).toBe(true);
   });
 
-  it("accepts only the newest epoch if an older controller's snapshot lacks the inherited one", () => {
+  it('accepts only the newest epoch if the inherited one was dropped, as by a restore', () => {
     const { harness, servedEpoch, newEpoch, isEligibleWith } = interrupted();
     for (const record of imageToRecords(harness.state.image)) {
       if (record.type !== 'registerBroker') continue;
