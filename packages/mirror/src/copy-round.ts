@@ -6,7 +6,8 @@ import { hasCode, isRetriableError, KafkaError, partitionName } from '@tidelog/c
 import { mapConcurrently, must, sleep, type Millis, type World } from '@tidelog/base';
 import type { Batch } from './core/batch-builder.ts';
 import type { BatchEncoder, Encoded } from './core/batch-encoder.ts';
-import type { MirroredPartition, ProducerState } from './core/mirrored-partition.ts';
+import type { ProducerState } from './core/locator.ts';
+import type { MirroredPartition } from './core/mirrored-partition.ts';
 import type { Journal } from './journal.ts';
 import { Leader, newProducerId, type LedPartition } from './leader.ts';
 import type { MirrorOptions } from './options.ts';

@@ -15,17 +15,16 @@
  * An input throws if the copy cannot continue. The caller passes that error to `onFailure`.
  */
 import { KafkaError, partitionName, type KafkaErrorCode } from '@tidelog/client';
-import { assert, backoffMs, errorMessage, sumOf, type Millis, type Uuid } from '@tidelog/base';
+import { assert, backoffMs, errorMessage, type Millis, type Uuid } from '@tidelog/base';
 import type { BatchHeader } from '@tidelog/protocol';
 import { seal, type Batch } from './batch-builder.ts';
 import type { Encoded, OffsetRange } from './batch-encoder.ts';
 import type { Checkpoint, TopicIdPartition } from './checkpoint.ts';
+import { MergeLocator, MigrationLocator, sequenceOf } from './locator.ts';
+import type { Found, Location, Locator, ProducerState } from './locator.ts';
 import type { OffsetMap } from './offset-map.ts';
 import { problemOf, reasons, remedies, type Problem } from './problems.ts';
 import { gapsKey } from './topic-settings.ts';
-
-export type ProducerState = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'lastSequence'>;
-type SearchResult = 'located' | 'searching' | 'abandoned';
 
 interface Failure {
   readonly problem: Problem;
@@ -34,10 +33,8 @@ interface Failure {
   readonly retryAt: Millis;
 }
 
-const sequenceCount = 2 ** 31;
 const maxProducerEpoch = 32_766;
 const maxBatchBytes = 1_000_000;
-const maxSearchBytes = 16 * 1024 * 1024;
 /** A merge translates no group offsets. It keeps this many numbers in case the target loses its unsynced records. */
 const mergeHistory = 100_000;
 /** The errors that one record can cause for its whole batch. */
@@ -56,6 +53,7 @@ export class MirroredPartition {
   readonly target: TopicIdPartition;
   readonly map: OffsetMap;
   readonly #merge: boolean;
+  readonly #locator: Locator;
   #checkpoint: Checkpoint;
   /** A request whose outcome is unknown may have had any lower number. */
   #unconfirmed: number;
@@ -64,8 +62,6 @@ export class MirroredPartition {
   #targetEpoch: number | undefined;
   /** When the target last confirmed `copied`. Undefined after a start or a failure. */
   #locatedAt: Millis | undefined;
-  /** The bytes that a merge's search has read since it last found a batch of its own. */
-  #searchedBytes = 0;
   #maxBatchBytes = maxBatchBytes;
   /** The source's last stable offset at the last fetch. */
   #sourceEnd = 0;
@@ -80,6 +76,7 @@ export class MirroredPartition {
     this.target = { topic: source.topic, topicId: targetId, partition: checkpoint.targetPartition };
     this.map = map;
     this.#merge = merge;
+    this.#locator = merge ? new MergeLocator() : new MigrationLocator();
     this.#checkpoint = checkpoint;
     this.#unconfirmed = checkpoint.planned;
   }
@@ -192,25 +189,23 @@ export class MirroredPartition {
    * read for `onTargetBatches`, or undefined if the copy is located.
    */
   onTargetEnd(end: number, producers: readonly ProducerState[]): number | undefined {
-    return this.#merge ? this.#locateByProducer(end, producers) : this.#locateByEnd(end);
+    const location = this.#locator.fromEnd(this.#checkpoint, { end, producers, unconfirmed: this.#unconfirmed });
+    if (location.kind === 'unknown') return location.readFrom;
+    this.#moveTo(location);
+    return undefined;
   }
 
   /** Takes the batches below `end` that `onTargetEnd` has requested. A merge may need to read more. */
-  onTargetBatches(end: number, batches: readonly BatchHeader[]): SearchResult {
-    if (this.#merge) return this.#search(end, batches);
-    const last = batches.at(-1);
-    if (last !== undefined) {
-      const isInPlace = this.#isOwn(last) && this.#numberAfter(last) === last.nextOffset;
-      if (!isInPlace) throw this.diverged(reasons.foreignWrite);
-    }
-    this.#setCopied(end, end);
-    return 'located';
+  onTargetBatches(end: number, batches: readonly BatchHeader[]): Found['kind'] {
+    const location = this.#locator.fromBatches(this.#checkpoint, { end, batches, unconfirmed: this.#unconfirmed });
+    this.#moveTo(location);
+    return location.kind;
   }
 
   onLocated(targetEpoch: number, now: Millis): void {
     this.#targetEpoch = targetEpoch;
     this.#locatedAt = now;
-    this.#searchedBytes = 0;
+    this.#locator.onLocated?.();
   }
 
   get needsProducerId(): boolean {
@@ -221,69 +216,13 @@ export class MirroredPartition {
     this.#update({ producerId, producerEpoch: 0, base: this.#checkpoint.copied });
   }
 
-  #locateByEnd(end: number): number | undefined {
-    const { copied, planned } = this.#checkpoint;
-    if (end > planned) throw this.diverged(reasons.foreignWrite);
-    // The last batch shows whether the unacknowledged records are the mirror's.
-    if (end > copied) return end - 1;
-    this.#setCopied(end, end);
-    return undefined;
-  }
-
-  #locateByProducer(end: number, producers: readonly ProducerState[]): number | undefined {
-    const { copied, searchFrom } = this.#checkpoint;
-    const own = producers.find((producer) => this.#isOwn(producer));
-    if (own !== undefined) {
-      this.#setCopied(this.#numberAfter(own), Math.min(searchFrom, end));
-      return undefined;
-    }
-    // The target may have expired the producer, so only its log shows whether the unconfirmed records have arrived.
-    if (copied < this.#unconfirmed && searchFrom < end) return searchFrom;
-    this.#setCopied(copied, end);
-    return undefined;
-  }
-
-  #search(end: number, batches: readonly BatchHeader[]): SearchResult {
-    let { copied } = this.#checkpoint;
-    const own = batches.findLast((batch) => this.#isOwn(batch));
-    if (own === undefined) {
-      this.#searchedBytes += sumOf(batches, (batch) => batch.sizeInBytes);
-    } else {
-      this.#searchedBytes = 0;
-      copied = Math.max(copied, this.#numberAfter(own));
-    }
-
-    const searchedTo = batches.at(-1)?.nextOffset ?? end;
-    const isComplete = searchedTo >= end || copied >= this.#unconfirmed;
-    if (!isComplete && this.#searchedBytes < maxSearchBytes) {
-      this.#setCopied(copied, searchedTo);
-      return 'searching';
-    }
-    this.#setCopied(copied, end);
-    return isComplete ? 'located' : 'abandoned';
-  }
-
   /** Records that the target has lost can be sent again while they have their sequence numbers and are in the map. */
-  #setCopied(copied: number, searchFrom: number): void {
+  #moveTo(location: Location): asserts location is Found {
+    if (location.kind === 'foreign-write') throw this.diverged(reasons.foreignWrite);
+    const { copied, searchFrom } = location;
     const isMapped = copied >= this.#checkpoint.copied || copied >= this.map.numberOf(0);
     if (copied < this.#checkpoint.base || !isMapped) throw this.diverged(reasons.rolledBack);
     this.#update({ copied, searchFrom });
-  }
-
-  #isOwn({ producerId, producerEpoch, lastSequence }: ProducerState): boolean {
-    const own = this.#checkpoint;
-    return producerId === own.producerId && producerEpoch === own.producerEpoch && lastSequence >= 0;
-  }
-
-  /** Sequence numbers wrap around, so this returns the highest matching number that was planned. */
-  #numberAfter({ lastSequence }: ProducerState): number {
-    const { planned } = this.#checkpoint;
-    const distance = this.#sequenceOf(planned) - (lastSequence + 1);
-    return planned - ((distance + sequenceCount) % sequenceCount);
-  }
-
-  #sequenceOf(number: number): number {
-    return (number - this.#checkpoint.base) % sequenceCount;
   }
 
   // Step 3: plan the fetched records.
@@ -364,7 +303,7 @@ export class MirroredPartition {
   /** Returns the next batch, ready to be sent. */
   seal(batch: Batch, wallTime: Millis): Buffer {
     const { producerId, producerEpoch, copied } = this.#checkpoint;
-    return seal(batch, { producerId, producerEpoch, baseSequence: this.#sequenceOf(copied) }, wallTime);
+    return seal(batch, { producerId, producerEpoch, baseSequence: sequenceOf(this.#checkpoint, copied) }, wallTime);
   }
 
   onAcknowledged(batch: Batch, response: { baseOffset: number; logStartOffset: number }, now: Millis): void {
