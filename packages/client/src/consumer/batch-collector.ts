@@ -4,8 +4,9 @@
  */
 import { getOrCreate, type Millis, type Timer, type World } from '@tidelog/base';
 import { checkAtLeast, type OptionNames } from '../check-options.ts';
+import { maxLeaseBytes } from './batch-queue.ts';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import { maxLeaseBytes, type PartitionBuffer, type RecordLease } from './partition-buffer.ts';
+import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
 
 /** Options for `Consumer.batches`, `Consumer.runBatches` and `Consumer.transform`. */
 export interface BatchOptions {
