@@ -69,7 +69,7 @@ export class LogMarkers {
    * a crash interrupts it. The deletion frees space, so it does not wait for a full disk. The marker is then removed,
    * until the next `markStart`.
    *
-   * With `mustExist`, the deletion does wait. The indexes of those segments make room, because startup can rebuild them.
+   * With `mustExist`, the deletion does wait. Its indexes are removed to make room, because startup can rebuild them.
    */
   moveStart(offset: number | undefined, mustExist?: { readonly deleted: readonly Segment[] }): void {
     // Raft compares the start of its log with its snapshots.

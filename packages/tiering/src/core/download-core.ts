@@ -25,7 +25,7 @@ type Backup = Pick<RemoteTopicImage, 'originEpoch' | 'discardedOffsets'> | undef
 
 /**
  * - `none`: the checkpoint has the outcomes of the open transactions.
- * - `abort`: the checkpoint has them, but the coordinators must abort the ongoing ones, which may have lost records here.
+ * - `abort`: the checkpoint has them, but the coordinators abort the ongoing ones, which may have lost records here.
  * - `resolve`: the coordinators abort the ongoing ones, and report the outcomes of the others.
  */
 export type CoordinatorRequest = 'none' | 'abort' | 'resolve';
