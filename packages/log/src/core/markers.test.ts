@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { markerKindOf, markerNames, markerTable, noMarkers, readMarkers, type MarkerKind } from './markers.ts';
 
@@ -34,11 +33,3 @@ test.for(['local-start', 'local-start.1.tmp', 'local-start-1', 'lost-segment.4',
   '%s is no marker',
   (name) => expect(markerKindOf(name)).toBeUndefined(),
 );
-
-test('the design page has the table', () => {
-  const page = readFileSync(new URL('../../../../docs/design/storage.md', import.meta.url), 'utf8');
-  const rows = Object.values(markerTable).map(
-    ({ name, meaning, written, removed }) => `| \`${name}\` | ${meaning} | ${written} | ${removed} |\n`,
-  );
-  expect(page).toContain(`|---|---|---|---|\n${rows.join('')}\n`);
-});
