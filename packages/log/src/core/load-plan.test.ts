@@ -49,7 +49,7 @@ describe('planLoad', () => {
   });
 
   test('indexes without a segment are leftovers at either end, and prove a loss in between', () => {
-    const listing = '0.index 2.log 4.summary 8.log 12.timeindex local-start.2';
+    const listing = '0.index 2.log 3.log 4.summary 8.log 12.timeindex local-start.2';
     expect(load(listing)).toMatchObject({
       leftovers: namesOf('0.index 12.timeindex'),
       orphans: namesOf('4.summary'),
@@ -171,6 +171,10 @@ describe('planRepair', () => {
   ])('a gap between two segments %s', ([, listing, logStartOffset, lost]) => {
     const { markers } = repair(listing, scanOf('0-4 8-12'), { logStartOffset });
     expect(markers.lostSegments.map(({ from, to }) => `${from}-${to}`).join(' ')).toBe(lost);
+  });
+
+  test('adjacent segments have no hole', () => {
+    expect(repair('0.log 4.log', scanOf('0-4 4-12')).markers.lostSegments).toEqual([]);
   });
 
   test('the marker of an expired loss is removed', () => {

@@ -53,6 +53,11 @@ describe('planDownload', () => {
       'lostEnd restart incomplete',
     ],
     ['has a loss and newer records', { log: { plan: () => ({ election: 'stop' }) } }, 'lostEnd stop'],
+    [
+      'ends before the uploaded segments start',
+      { log: { logEndOffset: 2 }, partition: { remote: { ...pointer, startOffset: 3 } } },
+      'lostEnd restart incomplete',
+    ],
     ['seems diverged after a clean election', { log: diverged }, 'lead'],
     ['has diverged', { log: diverged, partition: unclean }, 'lostEnd restart obsolete'],
     ['seems to have a diverged tail after a clean election', { log: divergedTail }, 'lead'],
@@ -68,6 +73,7 @@ describe('planDownload', () => {
     ['is restored', { log: { logEndOffset: 4 }, backup: restored }, 'restore append'],
     ['is restored, and has all records', { log: { latestEpoch: 5 }, backup: restored }, 'unfinishedRestore append'],
     ['awaits the first election', { partition: { leaderEpoch: 5 }, backup: restored }, 'unfinishedRestore append'],
+    ['was never restored, and is in its first epoch', { log: { ...withTransaction(0), latestEpoch: 0 } }, 'lead'],
     ['has led since the restore', { log: { latestEpoch: 6 }, backup: restored }, 'lead'],
     ['was added after the restore', { partition: { leaderEpoch: 4 }, backup: restored }, 'lead'],
     ['has an in-sync follower after the restore', { partition: { isr: [1, 2] }, backup: restored }, 'lead'],
@@ -94,6 +100,12 @@ describe('planDownload', () => {
       'unfinishedRestore append',
     ],
   ])('a log that %s', ([, given, expected]) => expect(planOf(given)).toBe(expected));
+
+  test('a topic without a backup needs no download', () => {
+    expect(
+      planDownload(logOf(), { ...clean, remote: undefined } as unknown as PartitionImage, undefined),
+    ).toBeUndefined();
+  });
 
   const whole = { keepsWholeLog: true };
 
