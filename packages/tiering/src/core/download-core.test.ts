@@ -44,7 +44,7 @@ test('a stopped download stays stopped, and leaves no marker', () => {
 });
 
 test('a download cannot finish before its restart', () => {
-  expect(() => coreOf('lostEnd', {}, { phase: restart }).planFinish(entryOf(), backup)).toThrow('after its restart');
+  expect(() => coreOf('lostEnd', {}, { phase: restart }).onAppended(entryOf(), backup)).toThrow('after its restart');
 });
 
 test.for([
@@ -89,15 +89,15 @@ test.for<readonly [string, DownloadCause, GivenLog, Partial<FinishPlan>]>([
   ['restored group offsets', 'restore', { topic: offsetsTopic }, { ...restored, coordinatorState: 'rewindOffsets' }],
   ['lost group offsets', 'lostEnd', { topic: offsetsTopic }, repaired],
 ])('the finish of %s', ([, cause, log, expected]) => {
-  expect(coreOf(cause, log).planFinish(entryOf(), backup)).toEqual({ padTo: 0, coordinatorState: 'keep', ...expected });
+  expect(coreOf(cause, log).onAppended(entryOf(), backup)).toEqual({ padTo: 0, coordinatorState: 'keep', ...expected });
 });
 
 test('a retry ends the remaining transactions, although the first attempt has appended markers', () => {
   const log = { ...logOf() };
   const core = new DownloadCore(log, 7, { cause: 'lostEnd', phase: append, election: 'clean' });
-  core.planFinish(entryOf(), undefined);
+  core.onAppended(entryOf(), undefined);
   log.nextOffset++;
-  expect(core.planFinish(entryOf(), undefined).transactions).toBe('endAsListed');
+  expect(core.onAppended(entryOf(), undefined).transactions).toBe('endAsListed');
 });
 
 test.for([
@@ -105,6 +105,6 @@ test.for([
   ['lostEnd', 10, 'endAsListed'],
   ['unfinishedRestore', 11, 'endAsListed'],
 ] as const)('after %s, with a discarded backup up to offset %i, the finish is %s', ([cause, padTo, transactions]) => {
-  const plan = coreOf(cause).planFinish(entryOf(), { ...backup, discardedOffsets: [padTo] });
+  const plan = coreOf(cause).onAppended(entryOf(), { ...backup, discardedOffsets: [padTo] });
   expect(plan).toMatchObject({ padTo, transactions });
 });

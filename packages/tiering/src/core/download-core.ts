@@ -2,7 +2,7 @@
  * The state machine of one elected replica's download. `LeaderDownloads` performs the I/O of each phase, and begins
  * every attempt with `onEntry`.
  *
- *   restart ──onRestarted──▶ append ──planFinish──▶ the replica leads
+ *   restart ──onRestarted──▶ append ──onAppended──▶ the replica leads
  *      ▲                       │
  *      └────────onEntry────────┘  if the log is no prefix of the backup
  *
@@ -49,7 +49,7 @@ export class DownloadCore {
   readonly #election: DownloadPlan['election'];
   #cause: DownloadCause;
   #phase: DownloadPhase;
-  /** True once the log may have some of the markers that the download adds, so that its length proves nothing. */
+  /** True once the log is known to have lost its end. Its length stops showing that when transactions are ended. */
   #hasGoneBack: boolean;
 
   constructor(log: LogFacts, leaderEpoch: number, { cause, phase, election }: DownloadPlan) {
@@ -106,7 +106,7 @@ export class DownloadCore {
   }
 
   /** Call it once the log reaches the entry's end offset. After a failure, the next plan repeats the same work. */
-  planFinish(entry: CheckpointEntry, backup: Backup): FinishPlan {
+  onAppended(entry: CheckpointEntry, backup: Backup): FinishPlan {
     assert(this.phase === 'append', 'a download can finish only after its restart');
     const { topic, partition, latestEpoch, nextOffset } = this.#log;
     const { originEpoch = -1, discardedOffsets = [] } = backup ?? {};
