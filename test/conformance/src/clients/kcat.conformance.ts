@@ -27,11 +27,11 @@ describe('kcat', requireTools('kcat'), () => {
 
   test.each(codecs)('records round-trip unchanged with compression %s', async (codec) => {
     const topic = `kcat-${codec}`;
-    // The leader of a new topic can reject the first batch and accept the second. As with Kafka, a producer without
-    // idempotence keeps its order across that retry only if it has one request in flight.
+    // The leader of a new topic can reject the first batch and accept the second. Only an idempotent producer keeps its
+    // order then. Even with max.in.flight=1, librdkafka has queued the second request before it retries the first.
     await runProgram({
       program: 'kcat',
-      args: ['-b', bootstrap, '-P', '-t', topic, '-p', '0', '-z', codec, '-X', 'max.in.flight=1', '-l', input],
+      args: ['-b', bootstrap, '-P', '-t', topic, '-p', '0', '-z', codec, '-X', 'enable.idempotence=true', '-l', input],
     });
     const stdout = join(directory, `${topic}.out`);
     await runProgram({ program: 'kcat', args: consumeAllArgs(bootstrap, topic), stdout });
