@@ -70,8 +70,7 @@ function hasNoUnreportedWork(cluster: SimCluster, status: Status): boolean {
     status.mode === 'auto' &&
     status.isPlanned &&
     status.totals.length === 0 &&
-    !status.isRebalanceRequested &&
-    status.joiningBrokers.length === 0 &&
+    ((!status.isRebalanceRequested && status.joiningBrokers.length === 0) || isReported('rebalance')) &&
     (status.drainingBrokers.length === 0 || isReported('drain')) &&
     (status.replicationFactors.length === 0 || isReported('replication-factor')) &&
     (!hasFillingDisk || isReported('disk-usage')) &&

@@ -529,6 +529,22 @@ describe('disk space', () => {
     expect(harness.replicasOn(2)).toBe(5);
   });
 
+  test('a rebalance that waits for space does not list its last step, the change of preferred leaders', () => {
+    const harness = new BalancerHarness();
+    for (const id of [1, 2]) harness.start(id);
+    harness.addTopic('t', equalSizes(2), {
+      assignments: [
+        [1, 2],
+        [1, 2],
+      ],
+    });
+    harness.start(3, { volumes: [volume('full', diskBytes, 81 * mebibyte)] });
+    harness.request({ rebalance: true });
+    harness.settle();
+    expect(harness.waits).toEqual(['rebalance: disk-space']);
+    expect(harness.balancer.report).toMatchObject({ totals: [], moves: [] });
+  });
+
   test('a broker that joins on the same disk gets its share, as fast as deleted logs free the space', () => {
     const { harness, disks } = withDisks([60], 24);
     harness.start(2, { volumes: disks });

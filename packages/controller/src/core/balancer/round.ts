@@ -57,13 +57,15 @@ function* plan(
   const isPaused = settings.current['balancer.mode'] === 'paused';
   progress.observe(isPaused ? [] : inProgress, now);
   const facts = { image, throttle: balancerThrottle(image.balancer, settings.current) };
-  onReport(
-    yield* reportOf(inProgress, result, (partition) => (isPaused ? paused : progress.explain(partition, facts))),
-  );
   const copying = yield* filterEach(result.moves, changesBrokers);
+  const hasRebalanceWait = result.waits.some(({ cause }) => cause === 'rebalance');
+  // Reordering is the last step of a rebalance, so one that waits has no such moves to report.
+  const reported = hasRebalanceWait ? { ...result, moves: copying } : result;
+  onReport(
+    yield* reportOf(inProgress, reported, (partition) => (isPaused ? paused : progress.explain(partition, facts))),
+  );
   shedding.clear();
   for (const id of copying.flatMap(shedDirectoriesOf)) shedding.add(id);
-  const hasRebalanceWait = result.waits.some(({ cause }) => cause === 'rebalance');
   const isRebalanced = causes.rebalance !== undefined && copying.length + inProgress.length === 0 && !hasRebalanceWait;
   return {
     starting: yield* withinWindows(copying, inProgress),
