@@ -214,6 +214,17 @@ test('a node that cannot reach two brokers is the cause, and not those brokers',
   expect(blamed([withBrokerProbes(3, { 1: timeout, 2: timeout })])).toEqual(['network-partition 3']);
 });
 
+test.each<[ProbeResult, boolean, string]>([
+  [{ kind: 'connectionRefused' }, true, 'broker-fenced'],
+  [{ kind: 'connectionRefused' }, false, 'network-partition'],
+  [timeout, true, 'network-partition'],
+])('a broker port that fails with %o, with a controlled shutdown: %s, is %s', (probe, isShuttingDown, cause) => {
+  const brokers = report(1, {}, { 3: probe }).brokers.map((one) =>
+    one.id === 3 ? { ...one, isShuttingDown, wasReachable: true } : one,
+  );
+  expect(diagnoseNode(report(1, { brokers })).map((one) => one.cause)).toEqual([cause]);
+});
+
 test('a blocked broker port is a network fault, also if the observer cannot reach it', () => {
   const reports = [withBrokerProbes(1, { 3: timeout }), withBrokerProbes(2, { 3: timeout })];
   expect(blamed(reports)).toEqual(['network-partition 3']);

@@ -132,6 +132,8 @@ export interface Peer {
 
 export interface BrokerPeer extends Peer {
   readonly isFenced: boolean;
+  /** True if the broker has begun a controlled shutdown. */
+  readonly isShuttingDown?: boolean | undefined;
   readonly rack?: string | null;
   /** Why the controller has demoted the broker, as a phrase that follows "because". Absent if it has not. */
   readonly demotion?: string | undefined;
