@@ -99,7 +99,7 @@ export const topicSpecs = {
   'max.compaction.lag.ms': long(longMax, {
     min: 1,
     synonyms: [synonym('log.cleaner.max.compaction.lag.ms')],
-    doc: 'Age at which a record is compacted; the default means seven days after it becomes eligible.',
+    doc: 'Age at which a record is compacted, even in an idle log. By default, there is no such deadline.',
   }),
   'max.decompressed.message.bytes': int(arrayMax, {
     min: 1,

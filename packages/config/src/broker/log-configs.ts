@@ -169,7 +169,7 @@ export const logConfigs = {
   'log.cleaner.max.compaction.lag.ms': long(longMax, {
     min: 1,
     update: 'cluster-wide',
-    doc: 'Age at which a record is compacted; the default means seven days after it becomes eligible.',
+    doc: 'Age at which a record is compacted, even in an idle log. By default, there is no such deadline.',
   }),
   'log.cleaner.min.cleanable.ratio': double(0.5, {
     min: 0,

@@ -14,7 +14,8 @@ async function put(fixture: LogFixture, log: PartitionLog): Promise<void> {
 
 async function openOverdue(): Promise<{ fixture: LogFixture; logs: PartitionLog[] }> {
   const store = { cleaner: { backoffMs: 3_600_000 } };
-  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'] }, store });
+  const config = { cleanupPolicy: ['compact'], maxCompactionLagMs: 7 * 86_400_000 } as const;
+  const fixture = await LogFixture.open({ config, store });
   const logs = Array.from({ length: 20 }, (_, partition) => fixture.log(partition));
   for (const log of logs) await put(fixture, log);
   await fixture.world.advance(8 * 86_400_000);

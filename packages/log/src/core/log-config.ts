@@ -43,7 +43,7 @@ export interface LogConfig {
   readonly compressionLevel?: number;
   readonly deleteRetentionMs: number;
   readonly minCompactionLagMs: number;
-  /** The compaction deadline, which is finite even if max.compaction.lag.ms sets no limit. */
+  /** The compaction deadline, or Infinity if max.compaction.lag.ms sets no limit. */
   readonly maxCompactionLagMs: number;
   readonly minCleanableDirtyRatio: number;
   readonly fileDeleteDelayMs: number;
@@ -92,7 +92,7 @@ export function logConfigOf(effective: EffectiveConfigs): LogConfig {
     ...compressionOf(values),
     deleteRetentionMs: values['delete.retention.ms'],
     minCompactionLagMs: values['min.compaction.lag.ms'],
-    maxCompactionLagMs: maxCompactionLagOf(values),
+    maxCompactionLagMs: unlimited(values['max.compaction.lag.ms']),
     minCleanableDirtyRatio: values['min.cleanable.dirty.ratio'],
     fileDeleteDelayMs: values['file.delete.delay.ms'],
     flushMessages: unlimited(values['flush.messages']),
@@ -105,14 +105,6 @@ export function logConfigOf(effective: EffectiveConfigs): LogConfig {
     keepsWholeLog: values['cleanup.policy'].includes('compact'),
     compactsForSpace: values['job.queue.enable'],
   };
-}
-
-/** Without max.compaction.lag.ms, a record is compacted this long after it becomes eligible. */
-const defaultCompactionDelayMs = 7 * 86_400_000;
-
-function maxCompactionLagOf(values: TopicConfigValues): number {
-  const configured = values['max.compaction.lag.ms'];
-  return configured === longMax ? values['min.compaction.lag.ms'] + defaultCompactionDelayMs : configured;
 }
 
 /** Bounds the size of an upload, and the data that a new replica of a tiered partition copies from the leader. */

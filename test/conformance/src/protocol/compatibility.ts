@@ -137,8 +137,8 @@ const differences = `## Deliberate differences
   epoch instead of 0, so it can retry InitProducerId.
 - **DeleteRecords needs the controller quorum** and waits for no follower, because it is
   [committed to the metadata log](../design/storage.md#deletion).
-- **Every compacted topic has a [compaction deadline](../operate/erasing-data.md#a-key).** Without
-  \`max.compaction.lag.ms\`, it is seven days after a record becomes eligible. Kafka then waits for the dirty ratio.
+- **\`max.compaction.lag.ms\` [applies to idle partitions](../operate/erasing-data.md#a-key) too**, so a partition can
+  lose its final tombstone.
   Records with old timestamps cause one compaction per deadline, instead of one per segment.
 - **An idle producer survives [compaction](../design/storage.md#sequence-gaps-after-compaction).**
   On a new replica, Kafka rejects its next batch with \`OUT_OF_ORDER_SEQUENCE_NUMBER\`.

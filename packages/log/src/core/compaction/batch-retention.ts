@@ -5,6 +5,7 @@
  */
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ExpiryClock } from '../expiry-clock.ts';
+import type { LogConfig } from '../log-config.ts';
 import type { ProducerEntry } from '../producer-entry.ts';
 import { lastOffsetOf } from '../producer-entry.ts';
 import type { EpochRange } from '../segment-summary.ts';
@@ -48,6 +49,27 @@ export function decideBatchRetention(header: BatchHeader, facts: BatchContext, w
 export function epochStartsOf(ranges: readonly EpochRange[]): Set<number> {
   return new Set(ranges.flatMap(({ epoch, firstOffset }, at) => (epoch === ranges[at - 1]?.epoch ? [] : firstOffset)));
 }
+
+/**
+ * Returns the offset from which batches keep their expired tombstones and markers, or Infinity. Kafka never cleans the
+ * active segment, so many table readers wait for the record before the end offset. Only max.compaction.lag.ms, which
+ * promises to erase a key, removes that record.
+ */
+export function lastBatchKeptFrom({ maxCompactionLagMs }: LogConfig, highWatermark: number): number {
+  return maxCompactionLagMs === Infinity ? highWatermark - 1 : Infinity;
+}
+
+/**
+ * Caps the delete horizon at about 70,000 years. Record timestamps are stored as deltas from the horizon, and a delta
+ * is exact only up to 2^52.
+ */
+export const horizonMax = 2 ** 51;
+
+/**
+ * The earliest delete horizon of a log whose only tombstones are in its kept last batch. It is later than every real
+ * horizon, because those tombstones do not wait for a time, but for an append or a compaction deadline.
+ */
+export const lastBatchHorizon = horizonMax + 1;
 
 /** Returns the time to compare a delete horizon with. Tombstones age from the time at which their horizon was set. */
 export function timeForHorizon(horizon: number, clock: ExpiryClock, deleteRetentionMs: number): number {
