@@ -1,4 +1,4 @@
-/** Tests a cleaning while segments are deleted from the start of the log. */
+/** Tests that compaction and retention neither disturb nor delay each other. */
 import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { buildEndTxnMarker } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -78,4 +78,49 @@ test('a committed transaction is compacted after the deletion of an earlier abor
   const clean = (): Promise<boolean> => fixture.store.cleaner.cleanFilthiest();
   await fixture.world.interleave(0, clean, () => deleteBelow(3));
   expect((await readBack(fixture, log)).entries).toMatchObject([{ offset: 4 }]);
+});
+
+const dayMs = 86_400_000;
+
+// The broker cleans and restarts every day. A restart must not renew a segment that has no timestamps.
+test.each([
+  { records: 'new keys', keyOn: (day: number) => day, timestampAt: (now: number) => now },
+  { records: 'short-lived keys', keyOn: (day: number) => Math.floor(day / 10), timestampAt: (now: number) => now },
+  { records: 'missing timestamps', keyOn: (day: number) => day, timestampAt: () => -1 },
+])('cleanings extend retention.ms by at most a tenth: $records', async ({ keyOn, timestampAt }) => {
+  const fixture = await LogFixture.open({
+    config: { cleanupPolicy: ['compact', 'delete'], retentionMs: 30 * dayMs, minCleanableDirtyRatio: 0 },
+  });
+  const { world } = fixture;
+  for (let day = 0; day < 80; day++) {
+    const log = fixture.log();
+    const key = Buffer.from(String(keyOn(day)));
+    await fixture.put(log, [], { records: [{ key, value: key, timestamp: timestampAt(world.clock.wall()) }] });
+    log.updateHighWatermark(log.logEndOffset);
+    log.roll();
+    world.time.work(dayMs);
+    expect(await world.run(fixture.store.cleaner.cleanFilthiest())).toBe(true);
+    const restarted = await fixture.restart();
+    await world.run(restarted.runRetention());
+    // Each day has one offset.
+    expect(restarted.logEndOffset - restarted.logStartOffset).toBeLessThanOrEqual(33);
+    const { entries } = await readBack(fixture, restarted);
+    expect(entries.map((entry) => entry.key)).toContain(String(keyOn(Math.max(0, day - 28))));
+  }
+});
+
+test('a segment of old records that a cleaning has emptied does not delay retention', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact', 'delete'], retentionMs: 30 * dayMs } });
+  const { world } = fixture;
+  const log = fixture.log();
+  const key = Buffer.from('k');
+  for (const ageMs of [29 * dayMs, 20 * dayMs]) {
+    await fixture.put(log, [], { records: [{ key, value: key, timestamp: world.clock.wall() - ageMs }] });
+    log.roll();
+  }
+  log.updateHighWatermark(2);
+  expect(await world.run(fixture.store.cleaner.cleanFilthiest())).toBe(true);
+  world.time.work(11 * dayMs);
+  await world.run(log.runRetention());
+  expect(log.logStartOffset).toBe(2);
 });

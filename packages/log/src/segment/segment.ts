@@ -82,6 +82,7 @@ export class Segment {
   #firstTimestamp: number | undefined;
   #firstWrittenAt: number;
   #hasEarlierRecords: boolean;
+  #inheritedModifiedAt: number | undefined;
   #isSpillQueued = false;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
@@ -172,6 +173,11 @@ export class Segment {
     return this.#indexes.newest.timestamp;
   }
 
+  /** The time from which the segment ages toward retention.ms and min.compaction.lag.ms. */
+  get newestTime(): number {
+    return this.maxTimestamp < 0 ? this.modifiedAt : this.maxTimestamp;
+  }
+
   /** The time from which the records age toward compaction. A missing or future timestamp does not postpone it. */
   get firstBatchTime(): number {
     const writtenBy = Math.min(this.#firstWrittenAt, this.modifiedAt);
@@ -182,6 +188,13 @@ export class Segment {
   onModified(position: number, wallNow: number): void {
     if (position === 0) this.#firstWrittenAt = wallNow;
     this.modifiedAt = wallNow;
+    this.#inheritedModifiedAt = undefined;
+  }
+
+  /** Sets the modification time of a cleaned segment. The summary keeps it, so that a restart does not renew it. */
+  inheritModifiedAt(time: number): void {
+    this.modifiedAt = time;
+    this.#inheritedModifiedAt = time;
   }
 
   /** True if records may have been produced before `createdAt`: the segment was reopened, or it is a copy. */
@@ -240,7 +253,8 @@ export class Segment {
   summarize(): SegmentSummary {
     const { baseOffset, writtenBytes: sizeInBytes } = this;
     this.#indexes.indexNewest();
-    return { baseOffset, sizeInBytes, ...this.#indexes.summary, txnIndex: this.transactions.checksum };
+    const txnIndex = this.transactions.checksum;
+    return { baseOffset, sizeInBytes, ...this.#indexes.summary, txnIndex, modifiedAt: this.#inheritedModifiedAt };
   }
 
   /** Records that the summary file describes the first `sizeInBytes` bytes. */
@@ -352,6 +366,8 @@ export class Segment {
 
   /** Adopts a verified summary. If it describes only a prefix of the file, recovery must add the remaining batches. */
   loadSummary(summary: SegmentSummary): void {
+    const isWhole = summary.sizeInBytes === this.sizeInBytes;
+    if (isWhole && summary.modifiedAt !== undefined) this.inheritModifiedAt(summary.modifiedAt);
     this.checked = new CheckedBytes(summary.sizeInBytes);
     this.writtenBytes = summary.sizeInBytes;
     this.#summarizedBytes = summary.sizeInBytes;
