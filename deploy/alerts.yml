@@ -406,7 +406,7 @@ groups:
           max_over_time(node:tidelog_findings{job="tidelog",cause=~"certificate-expiring|certificate-expired|descriptors-exhausted|limit-reached"}[2m]) > 0
           or min_over_time(node:tidelog_findings{job="tidelog",cause="logged-error"}[9m]) > 0
           or min_over_time(cluster:tidelog_findings{job="tidelog",cause="clock-skew"}[4m]) > 0
-          or min_over_time(cluster:tidelog_findings{job="tidelog",cause=~"misconfiguration|voter-lagging|low-redundancy|broker-crashing"}[14m]) > 0
+          or min_over_time(cluster:tidelog_findings{job="tidelog",cause=~"misconfiguration|voter-lagging|retention-blocked|low-redundancy|broker-crashing"}[14m]) > 0
         for: 1m
         labels: { severity: warning }
         annotations:

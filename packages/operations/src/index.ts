@@ -50,6 +50,7 @@ export { isRejection, logEntryKey } from './health/core/host-findings.ts';
 export {
   checkedSettings,
   maxReportedItems,
+  type BlockedRetention,
   type BrokerPeer,
   type DirectoryUsage,
   type DiskReport,

@@ -93,3 +93,23 @@ test('an age excludes only the skipped time that follows the timestamp', () => {
   const clock = expiryClockAt(1000, { from: 200, to: 700 });
   expect([100, 500, 800].map((timestamp) => clock.ageOf(timestamp))).toEqual([400, 300, 200]);
 });
+
+// The time is 5000, and retention.ms is 1000.
+test.each([
+  { name: 'its own records are overdue', first: [9000, 3000], second: [4500, 4500], isBlocked: true },
+  { name: 'a later segment has expired', first: [9000, 4500], second: [3000, 4500], isBlocked: true },
+  { name: 'no record is overdue yet', first: [9000, 4000], second: [4500, 4500], isBlocked: false },
+  { name: 'it has passed', first: [5000, 3000], second: [3000, 3000], isBlocked: false },
+  { name: "the broker's clock is behind", first: [9000, 9000], second: [9500, 9500], isBlocked: false },
+] as const)('a future timestamp blocks retention when $name: $isBlocked', ({ first, second, isBlocked }) => {
+  const segments = ([[0, 0], first, second] as const).map(([largestTimestamp, modifiedAt], index) => {
+    return { baseOffset: 10 * index, sizeInBytes: 100, largestTimestamp, modifiedAt };
+  });
+  const state = { segments, logStartOffset: 0, logEndOffset: 30, highWatermark: 30 };
+  const planWith = (config: Partial<LogConfig>) =>
+    planRetention(state, { config: { ...defaultLogConfig, retentionMs: 1000, ...config }, clock: expiryClockAt(5000) });
+  const blockedBy = isBlocked ? { baseOffset: 10, nextOffset: 20, largestTimestamp: 9000 } : undefined;
+  expect(planWith({})).toMatchObject({ count: 1, blockedBy });
+  expect(planWith({ retentionMs: -1 }).blockedBy).toBeUndefined();
+  expect(planWith({ cleanupPolicy: ['compact'] }).blockedBy).toBeUndefined();
+});

@@ -35,13 +35,20 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   if (active.sizeInBytes === 0) return false;
   if (incoming.lastOffset - active.baseOffset > int32Max) return true;
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
-  const knowsTime = active.firstTimestamp >= 0 && incoming.maxTimestamp >= 0;
-  const age = knowsTime ? incoming.maxTimestamp - active.firstTimestamp : wallNow - active.createdAt;
-  if (age > Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config))) return true;
+  if (spanOf(active, incoming, wallNow) > Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config))) return true;
   return (
     active.indexEntries >= Math.floor(config.segmentIndexBytes / 8) ||
     active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / 12) - 1
   );
+}
+
+/** Returns the time span that the segment would cover with the incoming batch. */
+function spanOf({ firstTimestamp, createdAt }: ActiveSegment, { maxTimestamp }: Incoming, wallNow: number): number {
+  const openMs = wallNow - createdAt;
+  if (firstTimestamp < 0 || maxTimestamp < 0) return openMs;
+  const span = maxTimestamp - firstTimestamp;
+  // A future timestamp must not keep the segment active, because DeleteRecords could then never remove all of it.
+  return firstTimestamp > wallNow ? Math.max(span, openMs) : span;
 }
 
 /**

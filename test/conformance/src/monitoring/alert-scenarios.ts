@@ -98,6 +98,7 @@ const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'client-throttled': { TidelogCapacityLow: 30 },
   'certificate-expiring': { TidelogMaintenanceNeeded: 1 },
   'voter-lagging': { TidelogMaintenanceNeeded: 15 },
+  'retention-blocked': { TidelogMaintenanceNeeded: 15 },
   'low-redundancy': { TidelogMaintenanceNeeded: 15 },
   'broker-crashing': { TidelogMaintenanceNeeded: 15 },
   misconfiguration: { TidelogMaintenanceNeeded: 15 },

@@ -298,6 +298,12 @@ export const causes = {
     summary: 'A running controller does not count toward the quorum',
     advice: 'Check its log and its connection to the active controller. Do not stop another controller meanwhile.',
   },
+  'retention-blocked': {
+    severity: 'warning',
+    summary: 'A future timestamp keeps records from expiring',
+    advice: 'Correct the timestamps of the producer (docs/operate/troubleshooting.md#records-do-not-expire).',
+    isSensitive: true,
+  },
   'low-redundancy': {
     severity: 'warning',
     summary: 'The loss of one broker, host or rack would stop writes',

@@ -18,6 +18,7 @@ import { partitionFindings } from './partition-findings.ts';
 import { progressFindings } from './progress-findings.ts';
 import { withProviderFindings } from './provider-findings.ts';
 import { remoteFindings } from './remote-storage.ts';
+import { retentionFindings } from './retention-findings.ts';
 import { shareFindings } from './share-findings.ts';
 import { voterFindings } from './voter-findings.ts';
 
@@ -43,6 +44,7 @@ export function diagnose(examination: Examination): Finding[] {
     ...balancerFindings(examination),
     ...clientFindings(examination),
     ...remoteFindings(examination.reports),
+    ...retentionFindings(examination.reports),
     ...shareFindings(examination.reports),
     ...findingsOfOtherVersions(examination.reports),
   ].toSorted(

@@ -33,6 +33,8 @@ export interface NodeReport {
   readonly metadataDisk?: MetadataDiskFault | undefined;
   /** The local replicas whose log is corrupt, has lost a segment, or cannot be opened in an online directory. */
   readonly corruptReplicas: readonly string[];
+  /** The local replicas whose records outlive retention.ms because of a future timestamp. */
+  readonly blockedRetentions?: readonly BlockedRetention[] | undefined;
   readonly reassignments: readonly ReassignmentReport[];
   /** The lower of the broker's leader and follower replication throttles in bytes per second, if one is set. */
   readonly replicationThrottle?: number | undefined;
@@ -255,6 +257,15 @@ type MetadataDiskFault = { readonly path: string } & (
   | { readonly kind: 'stalled'; readonly stalledMs: number }
   | { readonly kind: 'full' | 'failed'; readonly detail: string; readonly remedy: string }
 );
+
+export interface BlockedRetention {
+  readonly topic: string;
+  readonly partition: number;
+  /** The offsets of the segment that has the timestamp. */
+  readonly baseOffset: number;
+  readonly nextOffset: number;
+  readonly largestTimestamp: number;
+}
 
 export interface ReassignmentReport {
   readonly partition: string;
