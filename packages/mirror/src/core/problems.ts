@@ -30,7 +30,7 @@ export const remedies = {
     'If applications have failed over to the target, run "tidelog mirror cutover --force". ' +
     'Otherwise, to start over, save any records that only the target has, and delete the target topic',
   pastCompaction:
-    'If the source topic was never compacted, the target has extra records. ' +
+    'If neither topic was ever compacted, the copy differs from the source. ' +
     'Otherwise, compaction explains all differences in this partition, so keep the copy',
   unusedTarget: 'If the target topic is no longer in use, save any records that only it has, and delete it',
   rollback: 'To copy the whole topic back, save any records that only the old cluster (--to) has, and delete it there',

@@ -8,7 +8,7 @@ import { RecordComparison } from './record-comparison.ts';
 import type { Settings } from './topic-settings.ts';
 
 /** Returns a comparison of the offsets 0 to 9, whose records are older than retention.ms at any later time. */
-function comparisonOf(policy: string): RecordComparison {
+function comparisonOf(policy: string, targetPolicy = policy): RecordComparison {
   const first = firstCheckpoint({ targetPartition: 0, producerId: 7, sourceStart: 10, targetEnd: 0 }, undefined);
   const source = { topic: 'orders', topicId: zeroUuid, partition: 0 };
   const partition = new MirroredPartition(
@@ -18,13 +18,14 @@ function comparisonOf(policy: string): RecordComparison {
     new OffsetMap(0, ['0,0']),
     {},
   );
-  const settings = { 'cleanup.policy': { value: policy }, 'retention.ms': { value: '0' } } as unknown as Settings;
-  return new RecordComparison(partition, settings, settings);
+  const settingsOf = (value: string): Settings =>
+    ({ 'cleanup.policy': { value }, 'retention.ms': { value: '0' } }) as unknown as Settings;
+  return new RecordComparison(partition, settingsOf(policy), settingsOf(targetPolicy));
 }
 
-function record(baseOffset: number, key: string, value: Buffer | null = Buffer.alloc(1)): Record {
+function record(baseOffset: number, key: string | null, value: Buffer | null = Buffer.alloc(1)): Record {
   const [only] = recordsOf(
-    Chunks.of(buildBatch({ baseOffset, records: [{ key: Buffer.from(key), value, timestamp: 0 }] })),
+    Chunks.of(buildBatch({ baseOffset, records: [{ key: key === null ? null : Buffer.from(key), value, timestamp: 0 }] })),
   );
   return must(only);
 }
@@ -49,10 +50,7 @@ for (const input of ['onOnlyOnSource', 'onOnlyOnTarget'] as const) {
 
 test('compaction of the source explains a copied record without a key', () => {
   const comparison = comparisonOf('compact');
-  const [keyless] = recordsOf(
-    Chunks.of(buildBatch({ records: [{ key: null, value: Buffer.alloc(1), timestamp: 0 }] })),
-  );
-  comparison.onOnlyOnTarget(must(keyless), 0);
+  comparison.onOnlyOnTarget(record(0, null), 0);
   expect(comparison.difference).toBeUndefined();
 });
 
@@ -64,5 +62,19 @@ test.each([
   const comparison = comparisonOf('delete');
   comparison.onOnlyOnTarget(record(2, 'a'), 0);
   comparison.onPair(record(3, original), record(3, copy));
+  expect(comparison.hasDiverged).toBe(hasDiverged);
+});
+
+test.each([
+  { targetPolicy: 'compact', key: 'a', hasDiverged: false },
+  { targetPolicy: 'delete', key: 'a', hasDiverged: false },
+  { targetPolicy: 'compact', key: 'b', hasDiverged: true },
+  { targetPolicy: 'compact', key: null, hasDiverged: false },
+  { targetPolicy: 'delete', key: null, hasDiverged: true },
+])('a copy that alone was compacted fails, but has not diverged: %j', ({ targetPolicy, key, hasDiverged }) => {
+  const comparison = comparisonOf('delete', targetPolicy);
+  comparison.onOnlyOnSource(record(2, key), 0, 1000);
+  comparison.onPair(record(3, 'a'), record(3, 'a'));
+  expect(comparison.difference).toBe('the record at source offset 2 is missing on the target');
   expect(comparison.hasDiverged).toBe(hasDiverged);
 });

@@ -10,6 +10,7 @@ import { hasCleanupPolicy, type Settings } from './topic-settings.ts';
 export class RecordComparison {
   readonly #partition: MirroredPartition;
   readonly #isCompacted: boolean;
+  readonly #targetCompacts: boolean;
   readonly #targetDeletes: boolean;
   /** The target's limits, which can be higher than the source's. */
   readonly #retentionMs: Millis;
@@ -20,12 +21,13 @@ export class RecordComparison {
   #hasExpired = false;
   /** The first deleted record that only retention.bytes can explain. That depends on the size of the remaining ones. */
   #deletedBySize: string | undefined;
-  /** The first record that an uncompacted source lacks. Its settings do not show whether it was compacted earlier. */
+  /** The first record that one side lacks, if the source is not compacted. Either side may have been compacted earlier. */
   #possiblyCompacted: string | undefined;
 
   constructor(partition: MirroredPartition, source: Settings, target: Settings) {
     this.#partition = partition;
     this.#isCompacted = hasCleanupPolicy(source, 'compact');
+    this.#targetCompacts = hasCleanupPolicy(target, 'compact');
     this.#targetDeletes = hasCleanupPolicy(target, 'delete');
     this.#retentionMs = Number(target['retention.ms']?.value);
     this.#retentionBytes = Number(target['retention.bytes']?.value);
@@ -51,7 +53,7 @@ export class RecordComparison {
     return this.#divergence ?? this.#possiblyCompacted;
   }
 
-  /** True if there is a difference that even a past compaction of the source cannot explain. */
+  /** True if there is a difference that even a past compaction cannot explain. */
   get hasDiverged(): boolean {
     return this.#divergence !== undefined;
   }
@@ -103,8 +105,11 @@ export class RecordComparison {
   }
 
   #onMissing(original: Record): void {
-    if (this.#isCompacted) this.#expectLaterRecord(original, describeMissing(original));
-    else this.#failure = describeMissing(original);
+    const difference = describeMissing(original);
+    if (!this.#isCompacted) this.#possiblyCompacted ??= difference;
+    if (this.#isCompacted || original.key !== null) this.#expectLaterRecord(original, difference);
+    // Compaction removes the records without a key, but only the target's current policy makes that likely.
+    else if (!this.#targetCompacts) this.#failure = difference;
   }
 
   #expectLaterRecord(record: Record, difference: string): void {
