@@ -30,3 +30,20 @@ test.each([
     expect(planUpload({ ...pointer, ...plan?.compaction }, log, history)).toBeUndefined();
   },
 );
+
+test.each([
+  { trimmedTo: 0, sizeInBytes: 100, kind: 'trim' },
+  { trimmedTo: 4, sizeInBytes: 60, kind: undefined },
+  { trimmedTo: 4, sizeInBytes: 100, kind: 'replace' },
+])('expired segments cause an upload only if a trim has not removed them: %j', ({ trimmedTo, sizeInBytes, kind }) => {
+  const log = {
+    logStartOffset: 4,
+    mayCopy: true,
+    isWhole: true,
+    isCleaning: false,
+    compaction: pointer,
+    sealedSegments: (from: number) => (from < segment.nextOffset ? [segment] : []),
+    bytesBelow: () => 60,
+  };
+  expect(planUpload({ ...pointer, startOffset: 4, sizeInBytes }, log, { ...history, trimmedTo })?.kind).toBe(kind);
+});

@@ -71,7 +71,7 @@ export function planUpload<S extends UploadableSegment>(
     // The remote log must not mix segments from different runs of the log cleaner. Otherwise it could contain a deleted
     // value but lack the tombstone that deleted it.
     const mustReplace = !isContinued || history.cannotAppend;
-    const shouldReplace = history.mayReplace && isRemoteOutdated(pointer, log);
+    const shouldReplace = history.mayReplace && isRemoteOutdated(pointer, log, history);
     if (!log.isCleaning && (mustReplace || shouldReplace)) {
       const segments = [...log.sealedSegments(localStart)];
       const endOffset = segments.at(-1)?.nextOffset ?? (isContinued ? localStart : -1);
@@ -90,8 +90,14 @@ export function planUpload<S extends UploadableSegment>(
  * Returns true if the remote log may have records that the leader has removed. The size shows deleted segments, but not
  * every cleaning, because the cleaner also recompresses batches and adds delete horizons.
  */
-function isRemoteOutdated(pointer: RemotePointer, log: UploadableLog<UploadableSegment>): boolean {
-  if (log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes) return true;
+function isRemoteOutdated(
+  pointer: RemotePointer,
+  log: UploadableLog<UploadableSegment>,
+  { trimmedTo }: UploadHistory,
+): boolean {
+  // A trim removes expired objects without an upload, so the sizes are compared after it.
+  const isTrimmed = pointer.startOffset <= trimmedTo;
+  if (isTrimmed && log.bytesBelow(pointer.endOffset) < pointer.sizeInBytes) return true;
   return isFurtherCompacted(compactionBelow(log, pointer.endOffset), pointer);
 }
 
