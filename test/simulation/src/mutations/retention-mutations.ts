@@ -3,8 +3,8 @@
  * detect real bugs even though they allow deleted records to be missing.
  */
 import type { Replica } from '@tidelog/broker';
-import { PartitionLog, Producers } from '@tidelog/log';
-import { faultsNamed, onceSeen, wrap, type Mutation } from './mutating.ts';
+import { LogState, PartitionLog, Producers } from '@tidelog/log';
+import { faultsNamed, onceSeen, redefine, wrap, type Mutation } from './mutating.ts';
 
 const settings: Mutation['settings'] = (picked) => ({
   ...picked,
@@ -91,10 +91,28 @@ const earlierDeletionIgnored: Mutation = {
     ),
 };
 
+const mergesAllSegments: Mutation = {
+  name: 'the cleaner merges new records into a segment that must expire',
+  breaks: ['liveness'],
+  faults: [],
+  faultMs: 1000,
+  settings: (picked) => ({
+    ...picked,
+    expiringProducer: true,
+    loadClients: 0,
+    overrides: { ...picked.overrides, 'log.cleaner.backoff.ms': '1000', 'log.initial.task.delay.ms': '0' },
+  }),
+  apply: () =>
+    redefine(LogState.prototype, 'segmentConfig', function segmentConfig(this: LogState) {
+      return { ...this.config, retentionMs: -1 };
+    }),
+};
+
 export const retentionMutations: readonly Mutation[] = [
   retainsTooLittle,
   retriesNotRecognized,
   staleProducerState,
   epochsDiscarded,
   earlierDeletionIgnored,
+  mergesAllSegments,
 ];

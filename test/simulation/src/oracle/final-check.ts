@@ -2,6 +2,7 @@
  * The final check, which runs after all faults have healed: all replicas of a partition have the same records at the
  * same offsets, and those records match what the clients observed.
  */
+import { must } from '@tidelog/base';
 import { batchesOf, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/protocol';
 import type { Replica } from '@tidelog/broker';
 import { isCompactedTopic } from '../cluster/settings.ts';
@@ -84,6 +85,20 @@ export async function* batchesIn(cluster: SimCluster, replica: Replica, node: nu
     if (offset === from)
       throw new Violation('replica unreadable', `${where} at ${offset}: the read returned no complete batch`);
   }
+}
+
+/** Returns the batches on the disk of a replica, which may delete or compact its segments meanwhile. */
+export async function readLocalBatches(cluster: SimCluster, replica: Replica): Promise<BatchSlice[]> {
+  const log = must(replica.log);
+  const batches: BatchSlice[] = [];
+  const unreadFrom = (): number => Math.max(batches.at(-1)?.header.nextOffset ?? 0, log.localLogStartOffset);
+  for (let offset = unreadFrom(); offset < log.logEndOffset; offset = unreadFrom()) {
+    const read = replica.read({ offset, maxBytes: readBytes, minOneBatch: true, upTo: 'logEnd' });
+    const outcome = await settled(cluster, Promise.resolve(read));
+    if (outcome.kind === 'data') batches.push(...batchesOf(outcome.records));
+    if (unreadFrom() === offset) throw new Violation('replica unreadable', `${log.path} at ${offset}: ${outcome.kind}`);
+  }
+  return batches;
 }
 
 function mayLackEpoch({ settings }: SimCluster, { log }: Replica, offset: number): boolean {
