@@ -35,7 +35,8 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   if (active.sizeInBytes === 0) return false;
   if (incoming.lastOffset - active.baseOffset > int32Max) return true;
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
-  if (spanOf(active, incoming, wallNow) > Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config))) return true;
+  if (spanOf(active, incoming, wallNow) > Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config)))
+    return true;
   return (
     active.indexEntries >= Math.floor(config.segmentIndexBytes / 8) ||
     active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / 12) - 1

@@ -25,7 +25,9 @@ function comparisonOf(policy: string, targetPolicy = policy): RecordComparison {
 
 function record(baseOffset: number, key: string | null, value: Buffer | null = Buffer.alloc(1)): Record {
   const [only] = recordsOf(
-    Chunks.of(buildBatch({ baseOffset, records: [{ key: key === null ? null : Buffer.from(key), value, timestamp: 0 }] })),
+    Chunks.of(
+      buildBatch({ baseOffset, records: [{ key: key === null ? null : Buffer.from(key), value, timestamp: 0 }] }),
+    ),
   );
   return must(only);
 }

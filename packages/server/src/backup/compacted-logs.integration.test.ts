@@ -773,7 +773,7 @@ test.for([
   await cluster.kafka.producer({ idempotent: false }).send('table', records);
   await alter({ 'max.compaction.lag.ms': 1 });
   await eventually(clean).toBe(3);
-  await alter({ 'max.compaction.lag.ms': null });
+  await alter({ 'max.compaction.lag.ms': 7 * 86_400_000 });
   await cluster.backedUp();
   expect(await cluster.consume('table')).toEqual(['b=0', 'null']);
   expect(cluster.partition('table')?.remote).toMatchObject({ endOffset: 3, cleanPoint: 0 });
