@@ -21,7 +21,7 @@ export class RecordComparison {
   #hasExpired = false;
   /** The first deleted record that only retention.bytes can explain. That depends on the size of the remaining ones. */
   #deletedBySize: string | undefined;
-  /** The first record that one side lacks, if the source is not compacted. Either side may have been compacted earlier. */
+  /** The first record that one side lacks, if the source is not compacted now. Either side may have been earlier. */
   #possiblyCompacted: string | undefined;
 
   constructor(partition: MirroredPartition, source: Settings, target: Settings) {
