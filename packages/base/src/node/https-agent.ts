@@ -8,6 +8,7 @@ const tunnelTimeoutMs = 15_000;
 /**
  * Creates an agent that closes a tunnel if the proxy rejects it or stalls. A request gets its socket only after the TLS
  * handshake, so it cannot close it earlier, and Node.js stops its own timeout when the proxy responds to CONNECT.
+ * The request of a stalled tunnel gets no error, so that it fails by the caller's own timeout.
  */
 export function createHttpsAgent(options: AgentOptions): Agent {
   const https = process.getBuiltinModule('node:https');
@@ -21,8 +22,7 @@ export function createHttpsAgent(options: AgentOptions): Agent {
     });
     const timer = setTimeout(() => {
       // Node.js calls back only for a tunnel. A direct connection joins the pool at once, and its request closes it.
-      if (!connection || isPooled(agent, connection)) return;
-      connection.destroy(new Error(`the tunnel through the proxy was not ready within ${tunnelTimeoutMs} ms`));
+      if (connection && !isPooled(agent, connection)) connection.destroy();
     }, tunnelTimeoutMs).unref();
     return connection;
   };
