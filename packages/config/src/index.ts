@@ -38,7 +38,7 @@ export { ignoredKey } from './ignored-keys.ts';
 export { staticWarnings, whyIneffective, type NodeLayout } from './ineffective-settings.ts';
 export { limitsByAddress } from './limits-by-address.ts';
 export { Checks, SettingsError } from './node/checks.ts';
-export { impliedListenerOf, withImpliedSettings } from './node/implied-settings.ts';
+export { impliedListenerOf, rejectZookeeperMode, withImpliedSettings } from './node/implied-settings.ts';
 export { hasPlaceholder } from './node/config-providers.ts';
 export { ConfigReader } from './node/config-reader.ts';
 export {

@@ -3,10 +3,18 @@
  * few other variables define the cluster ID, the SASL users and the TLS options.
  */
 import { stringify } from 'dot-properties';
+import type { ConfigTexts } from '../config-resource.ts';
 import { ConfigError } from '../config-value.ts';
 import { splitList } from './endpoints.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface Setting {
+  readonly key: string;
+  readonly value: string;
+  /** The file, environment variable or option that set the key. */
+  readonly origin: string;
+}
 
 export const bitnamiPrefix = 'KAFKA_CFG_';
 
@@ -21,6 +29,13 @@ const aliases: Readonly<Record<string, readonly string[]>> = {
   KAFKA_CLIENT_LISTENER_NAME: [],
 };
 
+const votersKey = 'controller.quorum.voters';
+const internalReplicaKeys = [
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+  'transaction.state.log.min.isr',
+];
+
 const credentials = /^KAFKA_(CLIENT_(USERS|PASSWORDS)|(INTER_BROKER|CONTROLLER)_(USER|PASSWORD))$/;
 const listenerClientAuth = /^KAFKA_TLS_(\w+)_CLIENT_AUTH$/;
 
@@ -33,7 +48,7 @@ export function isBitnamiVariable(name: string): boolean {
  * Yields the settings that Bitnami's variables other than `KAFKA_CFG_*` stand for, each with the variable's name.
  * @throws {ConfigError} if a user has no password. Unlike Bitnami's image, Tidelog has no default credentials.
  */
-export function* bitnamiSettings(environment: Environment): Generator<{ key: string; value: string; origin: string }> {
+export function* bitnamiSettings(environment: Environment): Generator<Setting> {
   for (const [origin, value = ''] of Object.entries(environment)) {
     if (value === '' || !isBitnamiVariable(origin)) continue;
     const listener = listenerClientAuth.exec(origin)?.[1]?.toLowerCase();
@@ -56,8 +71,37 @@ export function* bitnamiSettings(environment: Environment): Generator<{ key: str
   }
 }
 
-/** Yields the defaults in which Bitnami's image differs from Kafka, for the security protocols in use. */
-export function* bitnamiDefaults(environment: Environment): Generator<{ key: string; value: string; origin: string }> {
+/** Yields the defaults in which Bitnami's image differs from Kafka. `given` holds the settings from all sources. */
+export function* bitnamiDefaults(environment: Environment, given: ConfigTexts): Generator<Setting> {
+  yield* singleNodeDefaults(environment, given);
+  yield* securityDefaults(environment);
+}
+
+/**
+ * Bitnami's image gives the internal topics one replica. Only a combined node that is the only voter gets that default
+ * here, because a cluster would otherwise silently have unreplicated offsets.
+ */
+function* singleNodeDefaults(environment: Environment, given: ConfigTexts): Generator<Setting> {
+  const origin = 'KAFKA_CFG_PROCESS_ROLES';
+  const roles = splitList(given.get('process.roles') ?? '');
+  if (environment[origin] === undefined || !roles.includes('broker') || !roles.includes('controller')) return;
+  const nodeId = (given.get('node.id') ?? given.get('broker.id'))?.trim();
+  const [voter, ...others] = splitList(given.get(votersKey) ?? standaloneVoter(given, nodeId) ?? '');
+  if (voter === undefined || others.length > 0 || !voter.startsWith(`${nodeId}@`)) return;
+  yield { key: votersKey, value: voter, origin };
+  for (const key of internalReplicaKeys) yield { key, value: '1', origin };
+}
+
+/** Bitnami's single-node service for Kafka 4.1 names no quorum. In that case, the node itself is the voter. */
+function standaloneVoter(given: ConfigTexts, nodeId: string | undefined): string | undefined {
+  if (nodeId === undefined || given.has('controller.quorum.bootstrap.servers')) return undefined;
+  const [name] = splitList(given.get('controller.listener.names') ?? '');
+  const listener = splitList(given.get('listeners') ?? '').find((one) => one.startsWith(`${name}://`));
+  const address = listener?.slice(`${name}://`.length).replace(/^(0\.0\.0\.0|\[::])?:/, 'localhost:');
+  return address && `${nodeId}@${address}`;
+}
+
+function* securityDefaults(environment: Environment): Generator<Setting> {
   const origin = 'KAFKA_CFG_LISTENERS';
   const map = splitList((environment['KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP'] ?? '').toUpperCase());
   const protocols = splitList((environment[origin] ?? '').toUpperCase()).map((listener) => {

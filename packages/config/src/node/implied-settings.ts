@@ -4,6 +4,7 @@
  * a container needs only an advertised address.
  */
 import { parse } from 'dot-properties';
+import { ConfigError } from '../config-value.ts';
 import { withMemoryBudgets } from './memory-budgets.ts';
 import type { Properties } from './properties.ts';
 
@@ -58,6 +59,21 @@ const controllerAddress = /(?:^|,)\s*CONTROLLER:\/\/([^,]*):(\d+)/;
 /** Returns the name of the listener that `withImpliedSettings` adds for the controller, if it adds one. */
 export function impliedListenerOf(texts: Properties): string | undefined {
   return isSingleNode(texts) && !controllerAddress.test(texts.get('listeners') ?? '') ? 'CONTROLLER' : undefined;
+}
+
+/**
+ * Explains how to convert a configuration for ZooKeeper mode. `texts` must include the implied settings.
+ * @throws {ConfigError} if the node has a ZooKeeper address instead of roles.
+ */
+export function rejectZookeeperMode(texts: Properties): void {
+  if (!texts.has('zookeeper.connect') || texts.has('process.roles')) return;
+  throw new ConfigError(
+    'zookeeper.connect',
+    'ZooKeeper mode is not supported. For a single broker, remove zookeeper.connect and broker.id ' +
+      "(KAFKA_ZOOKEEPER_CONNECT and KAFKA_BROKER_ID, or KAFKA_CFG_* in a service for Bitnami's image). " +
+      'For a cluster, replace them with KAFKA_PROCESS_ROLES, KAFKA_NODE_ID, KAFKA_CONTROLLER_QUORUM_VOTERS and ' +
+      'KAFKA_CONTROLLER_LISTENER_NAMES, and add the controller listener to KAFKA_LISTENERS',
+  );
 }
 
 function isSingleNode(texts: Properties): boolean {

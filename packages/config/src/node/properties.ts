@@ -7,7 +7,13 @@
  * node.id. The `KAFKA_CFG_*` variables of Bitnami's image work the same way and take precedence.
  */
 import { parse } from 'dot-properties';
-import { bitnamiDefaults, bitnamiPrefix, bitnamiSettings, isBitnamiVariable } from './bitnami-variables.ts';
+import {
+  bitnamiDefaults,
+  bitnamiPrefix,
+  bitnamiSettings,
+  isBitnamiVariable,
+  type Setting,
+} from './bitnami-variables.ts';
 import { withProvidedValues } from './config-providers.ts';
 
 export type Properties = ReadonlyMap<string, string>;
@@ -41,34 +47,34 @@ export interface PropertySources {
   readonly overrides?: readonly string[];
 }
 
-interface Setting {
-  readonly key: string;
-  readonly value: string;
-  /** The file, environment variable or option that set the key. */
-  readonly origin: string;
-}
-
 export function collectProperties(sources: PropertySources): Map<string, string> {
-  const texts = new Map(Array.from(settingsOf(sources), ({ key, value }) => [key, value]));
-  const provided = withProvidedValues(texts, sources.environment ?? {});
+  const provided = withProvidedValues(textsOf(settingsOf(sources)), sources.environment ?? {});
   // Trim the values: trailing spaces are easy to miss, and a secret file usually ends with a newline.
   return new Map(Array.from(provided, ([key, value]) => [key, value.trim()]));
 }
 
 /** Returns the file, variable or option that set a key. For an unset key, returns the path of the properties file. */
 export function originOf(key: string, sources: PropertySources): string | undefined {
-  const setting = [...settingsOf(sources)].findLast((one) => one.key === key);
+  const setting = settingsOf(sources).findLast((one) => one.key === key);
   return setting?.origin ?? sources.path;
 }
 
-/** Yields all settings, lowest precedence first. */
-function* settingsOf({
+/** Returns all settings, lowest precedence first. */
+function settingsOf(sources: PropertySources): Setting[] {
+  const given = [...givenSettingsOf(sources)];
+  return [...bitnamiDefaults(sources.environment ?? {}, textsOf(given)), ...given];
+}
+
+function textsOf(settings: readonly Setting[]): Map<string, string> {
+  return new Map(settings.map(({ key, value }) => [key, value]));
+}
+
+function* givenSettingsOf({
   file = '',
   path = 'server.properties',
   environment = {},
   overrides = [],
 }: PropertySources): Generator<Setting> {
-  yield* bitnamiDefaults(environment);
   for (const [key, value] of Object.entries(parse(file) as Record<string, string>)) yield { key, value, origin: path };
   // Users of the Kafka image pass their JAAS file through this Java system property.
   const jaasFile = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(environment['KAFKA_OPTS'] ?? '')?.[1];

@@ -66,6 +66,13 @@ test('a node without cluster settings becomes a single-node cluster', () => {
   expect(invalidKeys({ 'zookeeper.connect': 'zookeeper:2181' })).toContain('process.roles');
 });
 
+test('the first error for a ZooKeeper configuration names the variables to change', () => {
+  const listeners = { 'advertised.listeners': 'PLAINTEXT://kafka:9092' };
+  expect(() => nodeConfigOf(texts({ ...listeners, 'zookeeper.connect': 'zookeeper:2181', 'broker.id': '1' }))).toThrow(
+    /^ZooKeeper mode is not supported[^;]*KAFKA_ZOOKEEPER_CONNECT and KAFKA_BROKER_ID[^;]*KAFKA_PROCESS_ROLES/,
+  );
+});
+
 test('a single-node cluster uses the CONTROLLER listener if one is configured', () => {
   const config = nodeConfigOf(texts({ listeners: 'PLAINTEXT://:9292,CONTROLLER://:9293' }));
   expect(config.controllerListeners).toEqual([{ listenerName: 'CONTROLLER', host: '', port: 9293 }]);

@@ -16,6 +16,7 @@ import {
   parseTopicConfigRules,
   parseVoters,
   rejectUnenforcedSetting,
+  rejectZookeeperMode,
   Settings,
   staticWarnings,
   withImpliedSettings,
@@ -66,6 +67,7 @@ export interface NodeConfig extends SecurityConfig {
 export function nodeConfigOf(texts: Properties): NodeConfig {
   const reader = new ConfigReader(withImpliedSettings(texts), texts);
   const checks = new Checks();
+  checks.run(() => rejectZookeeperMode(reader.texts));
   const roles = checks.run(() => rolesOf(reader));
   const nodeId = checks.run(() => nodeIdOf(reader));
   const controllerListenerNames = checks.run(() => controllerListenerNamesOf(reader));

@@ -83,3 +83,24 @@ test("a node that is configured with Bitnami's variables requires SASL and knows
   await expect(listTopics('PLAIN', 'alice', 'wrong')).rejects.toMatchObject(denied);
   await expect(listTopics('PLAIN', 'controller', 'quorum')).rejects.toMatchObject(denied);
 });
+
+test("consumer groups and transactions work on Bitnami's single-node service", async () => {
+  const [port, controller] = await freePorts(2);
+  await using _node = await start({
+    KAFKA_CFG_NODE_ID: '0',
+    KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
+    KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+    KAFKA_CFG_LISTENERS: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://:${controller}`,
+    KAFKA_CFG_GROUP_INITIAL_REBALANCE_DELAY_MS: '0',
+  });
+  await using kafka = new Kafka(`127.0.0.1:${port}`);
+  await kafka
+    .producer({ transactionalId: 'shop' })
+    .transaction((transaction) => transaction.send('orders', { value: 'a' }));
+  const values: string[] = [];
+  for await (const { value } of kafka.consumer({ group: 'billing', topics: ['orders'], from: 'earliest' })) {
+    values.push(String(value));
+    break;
+  }
+  expect(values).toEqual(['a']);
+});
