@@ -56,6 +56,7 @@ const tidelogKeys = new Set([
   'remote.gc.delay.ms',
   'prometheus.names',
   'log.level',
+  'create.topics',
   'balancer.mode',
   'balancer.throttled.rate',
   'balancer.max.disk.usage.percent',

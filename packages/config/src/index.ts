@@ -64,6 +64,7 @@ export {
 } from './node/local-cluster.ts';
 export { memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
 export { collectProperties, type Properties } from './node/properties.ts';
+export { parseStartupTopics, type StartupTopic } from './node/startup-topics.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';
 export { defaultSettings, Settings, type OptionalSettings } from './settings.ts';

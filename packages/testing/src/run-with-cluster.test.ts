@@ -33,3 +33,10 @@ test('--schema-registry passes the address of the registry to the command', asyn
   const options = readArguments(['--schema-registry', process.execPath, '-e', program]);
   expect(options !== 'help' && (await runWithCluster(options))).toBe(200);
 });
+
+test('--topic sets the initial topics, and rejects more replicas than brokers', () => {
+  expect(readArguments('--topic a,b:6 --topic c:1:1:compact x'.split(' '))).toMatchObject({
+    topics: { a: {}, b: { partitions: 6 }, c: { replicationFactor: 1, config: { 'cleanup.policy': 'compact' } } },
+  });
+  expect(() => readArguments('--topic a:1:3 x'.split(' '))).toThrow('replicas must be an integer from 1 to 1');
+});

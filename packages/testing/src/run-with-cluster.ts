@@ -9,6 +9,8 @@
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@tidelog/base';
+import { parseStartupTopics } from '@tidelog/config';
+import type { TopicOptions } from './records.ts';
 import { createCluster } from './test-cluster.ts';
 
 const help = `Starts a temporary Kafka-compatible cluster, runs a command, and deletes the cluster.
@@ -19,6 +21,7 @@ Usage:
 Options:
   --brokers <n>          Number of brokers (default: 1)
   --port <n>             Port of broker 1; each further broker uses the next port (default: free ports)
+  --topic <topic>        Create a topic, given as name[:partitions[:replicas[:policy]]] (repeatable)
   --advertised-host <h>  Also listen on all interfaces for containers, which reach this machine as <h>. The command
                          receives those addresses in KAFKA_ADVERTISED_BOOTSTRAP_SERVERS
   --schema-registry      Also serve a schema registry. The command receives its address in SCHEMA_REGISTRY_URL
@@ -26,7 +29,8 @@ Options:
   --setting <key=value>  Broker configuration for every node (repeatable)
 
 Examples:
-  npx @tidelog/testing -- pytest
+  npx @tidelog/testing --port 9092 -- npm test
+  npx @tidelog/testing --topic orders:6 -- pytest
   npx @tidelog/testing --port 19092 --advertised-host host.docker.internal -- docker compose run tests
   npx @tidelog/testing --brokers 3 --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- ./gradlew test`;
 
@@ -34,6 +38,7 @@ export interface RunOptions {
   readonly brokers: number;
   readonly port?: number | undefined;
   readonly advertisedHost?: string | undefined;
+  readonly topics?: Readonly<Record<string, TopicOptions>>;
   readonly schemaRegistry?: boolean | undefined;
   /** Names of the environment variables that receive the bootstrap servers. */
   readonly variables: readonly string[];
@@ -46,6 +51,7 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
   const options = {
     brokers: { type: 'string', default: '1' },
     port: { type: 'string' },
+    topic: { type: 'string', multiple: true },
     'advertised-host': { type: 'string' },
     'schema-registry': { type: 'boolean' },
     env: { type: 'string', multiple: true },
@@ -71,9 +77,11 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
   const variables = ['KAFKA_BOOTSTRAP_SERVERS', ...(values.env ?? [])];
   const port = values.port === undefined ? undefined : Number(values.port);
   if (Number.isNaN(port)) throw new Error(`invalid --port "${values.port}": expected a number`);
+  const topics = parseStartupTopics(values.topic ?? [], brokers);
   return {
     brokers,
     port,
+    topics: Object.fromEntries(topics.map(({ name, ...topic }) => [name, topic])),
     advertisedHost: values['advertised-host'],
     schemaRegistry: values['schema-registry'],
     variables,

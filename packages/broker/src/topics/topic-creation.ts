@@ -1,11 +1,12 @@
 /**
- * Creates topics on demand: auto-created topics and the coordinators' internal topics.
+ * Creates topics on demand: auto-created topics, those of `create.topics` and the coordinators' internal topics.
  *
  * The broker requests each topic from the controller once, however many client requests wait for it, and batches the
  * topics requested in one event loop iteration. Callers wait until the local metadata image contains the topic, so the
  * first response to a client already names a leader.
  */
 import { RateLimitedLog, type Logger, type Millis, type World } from '@tidelog/base';
+import type { StartupTopic } from '@tidelog/config';
 import type { MetadataDelta, MetadataImage } from '@tidelog/metadata';
 import type { ControllerChannel } from '@tidelog/net';
 import { CreateTopics, ErrorCode, errorName } from '@tidelog/protocol';
@@ -25,6 +26,8 @@ export interface TopicCreationDeps {
   readonly image: () => MetadataImage;
   /** How long a client request waits for the topic creation that it triggered. */
   readonly waitMs: Millis;
+  /** The entries of `create.topics`. They also apply if a client triggers the creation of such a topic first. */
+  readonly startupTopics?: readonly StartupTopic[];
 }
 
 type Waiter = (error: ErrorCode) => void;
@@ -45,6 +48,8 @@ const topicsPerRequest = 100;
 const startupMs: Millis = 60_000;
 
 export class TopicCreation {
+  /** The topics of `create.topics`, by name. */
+  readonly startupSpecs: ReadonlyMap<string, TopicSpec>;
   readonly #deps: TopicCreationDeps;
   readonly #log: RateLimitedLog;
   readonly #startupEnd: Millis;
@@ -54,6 +59,7 @@ export class TopicCreation {
 
   constructor(deps: TopicCreationDeps) {
     this.#deps = deps;
+    this.startupSpecs = new Map(deps.startupTopics?.map((topic) => [topic.name, specOf(topic)]));
     this.#startupEnd = deps.world.clock.monotonic() + startupMs;
     this.#log = new RateLimitedLog(deps.world, deps.logger);
   }
@@ -70,7 +76,7 @@ export class TopicCreation {
     // Resend a request that is older than `waitMs`, because the active controller may have changed.
     if (world.clock.monotonic() - pending.requestedAt >= waitMs) {
       pending.requestedAt = world.clock.monotonic();
-      this.#queued.push(spec);
+      this.#queued.push(this.startupSpecs.get(spec.name) ?? spec);
       if (this.#queued.length === 1) world.timers.endOfTurn(() => void this.#createQueued());
     }
     return this.#wait(spec.name, pending.waiters);
@@ -135,4 +141,9 @@ export class TopicCreation {
     this.#pending.delete(name);
     for (const waiter of waiters ?? []) waiter(error);
   }
+}
+
+function specOf({ name, partitions = -1, replicationFactor = -1, config }: StartupTopic): TopicSpec {
+  const configs = Object.entries(config).map(([key, value]) => ({ name: key, value }));
+  return { name, numPartitions: partitions, replicationFactor, configs };
 }

@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { checkAdvertisedHost } from '@tidelog/config';
+import { checkAdvertisedHost, parseStartupTopics } from '@tidelog/config';
 import { counted, createNodeWorld, MultilineError, randomUuid, shellWord } from '@tidelog/base';
 import { InvalidArgumentError, type Command } from 'commander';
 import { BrokerProcess } from '../dev/broker-process.ts';
@@ -31,6 +31,7 @@ interface DevFlags {
   readonly port?: number;
   readonly advertisedHost?: string;
   readonly ephemeral?: boolean;
+  readonly topic: string[];
   readonly override: string[];
 }
 
@@ -52,6 +53,12 @@ export function addDev(program: Command): void {
     )
     .option('--data <directory>', 'data directory', 'data')
     .option('--ephemeral', 'store data in a temporary directory that is deleted on exit')
+    .option(
+      '--topic <name[:partitions[:replicas[:policy]]]>',
+      'create a topic if it is missing (repeatable)',
+      collect,
+      [],
+    )
     .option('--override <key=value>', 'set a configuration key on every broker (repeatable)', collect, [])
     .addHelpText('after', `\nExamples:\n  ${invocation('dev')}\n  ${invocation('dev', '--brokers 1 --ephemeral')}`)
     .action(runDev);
@@ -72,6 +79,8 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
   if (found?.runningPort !== undefined) throw new MultilineError(alreadyRunning(found, found.runningPort, data));
   const layout = layoutOf({ requested: flags.brokers, found: found?.brokers });
   if (layout.kind === 'mismatch') throw new MultilineError(layoutMismatch(layout, data));
+  // Reject an invalid entry once, before any broker starts.
+  parseStartupTopics(flags.topic, layout.brokers);
   const plan = await findPorts(layout.brokers, flags.port);
   for (const line of skippedPortMessages(plan)) console.log(line);
   createDirectories(data, layout.brokers);
@@ -85,6 +94,7 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
       data,
       clusterId,
       advertisedHost: flags.advertisedHost,
+      topics: flags.topic,
       overrides: flags.override,
       onLine,
     });

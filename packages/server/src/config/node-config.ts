@@ -13,6 +13,7 @@ import {
   parseEndpoints,
   parseHostPorts,
   parsePort,
+  parseStartupTopics,
   parseTopicConfigRules,
   parseVoters,
   rejectUnenforcedSetting,
@@ -93,11 +94,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const registryListener = checks.run(() => httpListenerOf(reader, 'schema.registry.listeners'));
   const schemaRegistry = checks.run(() => schemaRegistryOf(reader));
   const authorizer = checks.run(() => authorizerSettingsOf(reader, sasl));
-  checks.run(() => limitsByAddress(reader.get('max.connections.per.ip.overrides')));
-  checks.run(() => parseTopicConfigRules(reader.get(allowedConfigsKey)));
-  checks.run(() => checkGroupSettings(reader));
-  for (const key of reader.texts.keys()) checks.run(() => rejectUnenforcedSetting(reader, key));
-  reader.checkAll(checks);
+  checkOtherSettings(reader, checks);
   checks.finish(reader.warnings);
   const nodeListeners = [controllerListenerNames()[0] ?? '', interBrokerListenerName()].filter((name) => {
     return securityProtocols().get(name) === 'PLAINTEXT' && name !== sasl().privateListener;
@@ -133,6 +130,16 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
       ...staticWarnings(texts, layout),
     ],
   };
+}
+
+/** Validates the settings that `NodeConfig` has no field for. */
+function checkOtherSettings(reader: ConfigReader, checks: Checks): void {
+  checks.run(() => limitsByAddress(reader.get('max.connections.per.ip.overrides')));
+  checks.run(() => parseTopicConfigRules(reader.get(allowedConfigsKey)));
+  checks.run(() => parseStartupTopics(reader.get('create.topics')));
+  checks.run(() => checkGroupSettings(reader));
+  for (const key of reader.texts.keys()) checks.run(() => rejectUnenforcedSetting(reader, key));
+  reader.checkAll(checks);
 }
 
 function protocolsInUse(

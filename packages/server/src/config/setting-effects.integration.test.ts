@@ -143,6 +143,8 @@ const freeForm = [
   'remote.storage.sse.kms.key.id',
   // `collectProperties` validates the providers before the configuration is parsed.
   'config.providers',
+  // Any topic name is valid.
+  'create.topics',
 ];
 
 test('an unknown value of a static setting causes a warning or is rejected', async () => {

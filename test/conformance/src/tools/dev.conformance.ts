@@ -145,3 +145,15 @@ test('--advertised-host adds addresses for containers, and keeps those for the h
   expect(await onHost.admin.describeCluster()).toMatchObject({ brokers: [{ host: 'localhost', port }] });
   expect((await fetch(`${registry}/subjects`)).status).toBe(200);
 });
+
+test('the topics of --topic exist when a cluster of three brokers is ready', async () => {
+  await welcomeOf('--brokers', '3', '--topic', 'orders:4,prices:2:2:compact', '--topic', 'invoices');
+  await using kafka = new Kafka(`localhost:${port}`);
+  expect((await kafka.admin.listTopics()).toSorted()).toEqual(['invoices', 'orders', 'prices']);
+});
+
+test('tidelog dev rejects a topic with more replicas than brokers', async () => {
+  const request = spawnDev('--ephemeral', '--brokers', '1', '--topic', 'orders:1:3');
+  expect(await request.ended).toBe(1);
+  expect(request.output()).toContain('invalid topic "orders:1:3": replicas must be an integer from 1 to 1');
+});
