@@ -50,7 +50,7 @@ export {
   type Endpoint,
   type Voter,
 } from './node/endpoints.ts';
-export { allowEveryoneKey, authorizerKeys, superUsersKey } from './node/extra-keys.ts';
+export { allowEveryoneKey, superUsersKey } from './node/extra-keys.ts';
 export { withImageSecrets } from './node/image-secrets.ts';
 export {
   checkAdvertisedHost,

@@ -8,6 +8,7 @@ import { ConfigResourceType, type ConfigTexts } from './config-resource.ts';
 import { brokerDefinition, configDefinitions, isListenerKey, unprefixedKey } from './config-tables.ts';
 import { ignoredKey } from './ignored-keys.ts';
 import { splitList } from './node/endpoints.ts';
+import { authorizerKeys } from './node/extra-keys.ts';
 
 /** The parts of a node's configuration that determine whether other settings have an effect. */
 export interface NodeLayout {
@@ -35,9 +36,7 @@ const overriddenBy = new Map([
 export function staticWarnings(texts: ConfigTexts, layout: NodeLayout): string[] {
   const keysByReason = new Map<string, string[]>();
   for (const [name, text] of texts) {
-    const winner = overriddenBy.get(name);
-    const isOverridden = winner !== undefined && text !== '' && (texts.get(winner) ?? '') !== '';
-    const why = isOverridden ? `${winner} is set` : whyBrokerKeyIsIneffective(name, text, layout);
+    const why = whyOtherKeyPrevails(name, texts) ?? whyBrokerKeyIsIneffective(name, text, layout);
     if (why !== undefined) keysByReason.set(why, [...(keysByReason.get(why) ?? []), name]);
   }
   const protocols = splitList(texts.get(protocolsKey) ?? '');
@@ -46,6 +45,13 @@ export function staticWarnings(texts: ConfigTexts, layout: NodeLayout): string[]
     ...Array.from(keysByReason, ([why, keys]) => `ignoring settings because ${why}: ${keys.join(', ')}`),
     ...unsupported.map((kind) => `ignoring ${kind} in ${protocolsKey} because ${kind} groups are not supported`),
   ];
+}
+
+function whyOtherKeyPrevails(name: string, texts: ConfigTexts): string | undefined {
+  const isSet = (key: string): boolean => (texts.get(key) ?? '') !== '';
+  if (authorizerKeys.includes(name) && !isSet('authorizer.class.name')) return 'authorizer.class.name is not set';
+  const winner = overriddenBy.get(name);
+  return winner !== undefined && isSet(name) && isSet(winner) ? `${winner} is set` : undefined;
 }
 
 const protocolsKey = 'group.coordinator.rebalance.protocols';

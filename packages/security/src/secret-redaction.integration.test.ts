@@ -1,3 +1,4 @@
+import { testCa, testNode } from '@tidelog/base';
 import { Kafka } from '@tidelog/client';
 import { createCluster, freePorts, type LogLine } from '@tidelog/testing';
 import { expect, test } from 'vitest';
@@ -5,11 +6,16 @@ import { expect, test } from 'vitest';
 const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const jaas = `${module} username="node" password="hush-node" user_node="hush-node" user_alice="hush-alice";`;
 const settings = {
-  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SSL',
   'sasl.enabled.mechanisms': 'PLAIN',
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
   'listener.name.plaintext.plain.sasl.jaas.config': jaas,
   'delegation.token.secret.key': 'hush-tokens',
+  'ssl.keystore.type': 'PEM',
+  'ssl.keystore.key': testNode.key,
+  'ssl.keystore.certificate.chain': testNode.cert,
+  'ssl.truststore.type': 'PEM',
+  'ssl.truststore.certificates': testCa,
   'ssl.keystore.password': 'hush-store',
   'admin.token': 'hush-admin',
 };

@@ -1,5 +1,5 @@
 /** Reads the authorizer settings from the node configuration. Only Kafka's StandardAuthorizer is supported. */
-import { allowEveryoneKey, authorizerKeys, ConfigError, superUsersKey, type ConfigReader } from '@tidelog/config';
+import { allowEveryoneKey, ConfigError, superUsersKey, type ConfigReader } from '@tidelog/config';
 import { selfPrincipal } from '../authentication/private-listener.ts';
 import type { SaslSettings } from '../authentication/sasl-settings.ts';
 import { superUsersOf } from './standard-authorizer.ts';
@@ -41,14 +41,9 @@ const anonymous = 'User:ANONYMOUS';
  */
 export function authorizerWarnings(
   settings: AuthorizerSettings | undefined,
-  { reader, nodeListeners }: { readonly reader: ConfigReader; readonly nodeListeners: readonly string[] },
+  nodeListeners: readonly string[],
 ): string[] {
-  if (settings === undefined) {
-    const unused = authorizerKeys.filter((key) => reader.texts.has(key));
-    return unused.length === 0
-      ? []
-      : [`these settings have no effect because authorizer.class.name is not set: ${unused.join(', ')}`];
-  }
+  if (settings === undefined) return [];
   const { superUsers, allowEveryoneIfNoAclFound } = settings;
   if (superUsers.includes(anonymous)) {
     return [`${superUsersKey} includes ${anonymous}: every client of a PLAINTEXT listener has full access`];

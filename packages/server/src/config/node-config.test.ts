@@ -126,7 +126,7 @@ test('startup warns if the authorizer would deny requests from other nodes', () 
 
 test('super.users without an authorizer causes a warning', () => {
   expect(nodeConfigOf(texts({ ...combined, 'super.users': 'User:admin' })).warnings).toEqual([
-    'these settings have no effect because authorizer.class.name is not set: super.users',
+    'ignoring settings because authorizer.class.name is not set: super.users',
   ]);
 });
 

@@ -125,7 +125,7 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
     schemaRegistry: schemaRegistry(),
     authorizer: authorizer(),
     warnings: [
-      ...authorizerWarnings(authorizer(), { reader, nodeListeners }),
+      ...authorizerWarnings(authorizer(), nodeListeners),
       ...reader.warnings,
       ...staticWarnings(texts, layout),
     ],
