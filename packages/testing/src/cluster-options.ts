@@ -66,6 +66,13 @@ export interface ClusterOptions {
    * @defaultValue 30000
    */
   readonly waitTimeoutMs?: number;
+  /**
+   * The time limit of the kit's own operations, in milliseconds. These include starting and stopping brokers, creating
+   * topics and moving leaders. After the limit, the operation throws an error with the brokers' latest warnings.
+   *
+   * @defaultValue 60000
+   */
+  readonly operationTimeoutMs?: number | undefined;
   /** The credentials for the kit's own requests, such as creating `topics`, if `settings` enable SASL. */
   readonly sasl?: SaslOptions;
   /**

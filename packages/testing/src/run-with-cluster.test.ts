@@ -7,6 +7,7 @@ test.each([
   ['-- pytest -q', { command: ['pytest', '-q'] }],
   ['pytest --brokers 3', { command: ['pytest', '--brokers', '3'] }],
   ['--brokers 3 -- pytest -- -x', { brokers: 3, command: ['pytest', '--', '-x'] }],
+  ['--port 9092 --operation-timeout-ms 90000 npm test', { port: 9092, operationTimeoutMs: 90_000 }],
   ['--env A --env B --setting a.b=c=d go test', { variables: [...variables, 'A', 'B'], settings: { 'a.b': 'c=d' } }],
 ])('parses the arguments "%s"', (typed, understood) => {
   expect(readArguments(typed.split(' '))).toMatchObject({ variables, ...understood });

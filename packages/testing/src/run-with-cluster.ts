@@ -27,6 +27,8 @@ Options:
   --schema-registry      Also serve a schema registry. The command receives its address in SCHEMA_REGISTRY_URL
   --env <name>           Also pass the bootstrap servers in this variable, besides KAFKA_BOOTSTRAP_SERVERS (repeatable)
   --setting <key=value>  Broker configuration for every node (repeatable)
+  --operation-timeout-ms <ms>
+                         How long the cluster may take to start (default: 60000)
 
 Examples:
   npx @tidelog/testing --port 9092 -- npm test
@@ -40,6 +42,7 @@ export interface RunOptions {
   readonly advertisedHost?: string | undefined;
   readonly topics?: Readonly<Record<string, TopicOptions>>;
   readonly schemaRegistry?: boolean | undefined;
+  readonly operationTimeoutMs?: number | undefined;
   /** Names of the environment variables that receive the bootstrap servers. */
   readonly variables: readonly string[];
   readonly settings: Readonly<Record<string, string>>;
@@ -56,6 +59,7 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     'schema-registry': { type: 'boolean' },
     env: { type: 'string', multiple: true },
     setting: { type: 'string', multiple: true },
+    'operation-timeout-ms': { type: 'string' },
     help: { type: 'boolean', short: 'h', default: false },
   } as const;
   const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true } as const);
@@ -75,12 +79,11 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     return [text.slice(0, at), text.slice(at + 1)];
   });
   const variables = ['KAFKA_BOOTSTRAP_SERVERS', ...(values.env ?? [])];
-  const port = values.port === undefined ? undefined : Number(values.port);
-  if (Number.isNaN(port)) throw new Error(`invalid --port "${values.port}": expected a number`);
   const topics = parseStartupTopics(values.topic ?? [], brokers);
   return {
     brokers,
-    port,
+    port: numberOf('--port', values.port),
+    operationTimeoutMs: numberOf('--operation-timeout-ms', values['operation-timeout-ms']),
     topics: Object.fromEntries(topics.map(({ name, ...topic }) => [name, topic])),
     advertisedHost: values['advertised-host'],
     schemaRegistry: values['schema-registry'],
@@ -88,6 +91,12 @@ export function readArguments(args: readonly string[]): RunOptions | 'help' {
     settings: Object.fromEntries(settings) as Record<string, string>,
     command,
   };
+}
+
+function numberOf(option: string, text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  if (Number.isNaN(Number(text))) throw new Error(`invalid ${option} "${text}": expected a number`);
+  return Number(text);
 }
 
 /**
