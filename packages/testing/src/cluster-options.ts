@@ -1,5 +1,5 @@
 /** The public options of `createCluster`. */
-import type { SaslOptions } from '@tidelog/client';
+import type { KafkaOptions, SaslOptions } from '@tidelog/client';
 import type { LogLine } from './log-line.ts';
 import type { TopicOptions } from './records.ts';
 
@@ -75,6 +75,11 @@ export interface ClusterOptions {
   readonly operationTimeoutMs?: number | undefined;
   /** The credentials for the kit's own requests, such as creating `topics`, if `settings` enable SASL. */
   readonly sasl?: SaslOptions;
+  /**
+   * The TLS options for the kit's own requests, such as `{ ca }`, if `settings` enable TLS. The brokers advertise
+   * 127.0.0.1, so their certificate must include that IP address.
+   */
+  readonly tls?: KafkaOptions['tls'];
   /**
    * Receives every log entry of every node, at all levels.
    *

@@ -1,0 +1,39 @@
+/** Runs the tests that the READMEs print. The long test `packages` runs the recipes with the packed packages. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must } from '@tidelog/base';
+import * as client from '@tidelog/client';
+import { tidelogCommand } from '@tidelog/harness';
+import { onTestFinished, test } from 'vitest';
+import * as kit from './public.ts';
+
+const modules = { 'node:assert/strict': assert, 'node:fs': fs, '@tidelog/client': client, '@tidelog/testing': kit };
+const AsyncFunction = (async () => undefined).constructor as new (
+  ...texts: string[]
+) => (...values: unknown[]) => Promise<void>;
+
+/** Returns the first JavaScript block after a heading. */
+function codeAfter(page: string, heading: string): string {
+  const markdown = fs.readFileSync(join(import.meta.dirname, page), 'utf8');
+  return must(/^```js\n(.*?)^```/ms.exec(must(markdown.split(`# ${heading}\n`)[1]))?.[1]);
+}
+
+/** Runs a code block that declares one test. */
+async function runTest(code: string): Promise<void> {
+  let body: (() => Promise<void>) | undefined;
+  const script = code.replaceAll(/^import (.*?) from ('.*?');/gm, 'const $1 = modules[$2];');
+  await new AsyncFunction('modules', 'test', script)(modules, (_name: string, given: typeof body) => (body = given));
+  await must(body)();
+}
+
+test('the recipe for TLS, SASL and ACLs passes as printed', async () => {
+  const directory = fs.mkdtempSync(join(tmpdir(), 'tidelog-recipe-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const { program, args } = tidelogCommand('certs', 'dev', directory);
+  execFileSync(program, args);
+  const code = codeAfter('../README.md', 'TLS, SASL and ACLs');
+  await runTest(code.replaceAll(/'certs\/(.*?)'/g, (_, name: string) => JSON.stringify(join(directory, name))));
+});
