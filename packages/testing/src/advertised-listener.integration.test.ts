@@ -1,3 +1,4 @@
+import { networkInterfaces } from 'node:os';
 import { Kafka } from '@tidelog/client';
 import { expect, test } from 'vitest';
 import { fixedPorts } from './fixed-ports.ts';
@@ -13,6 +14,23 @@ test('a fixed port survives a reset, and a second cluster cannot take it', async
   await using kafka = new Kafka(`127.0.0.1:${port}`);
   expect(await kafka.admin.listTopics()).toEqual(['orders']);
 });
+
+const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
+/** On a machine without IPv6, the test covers the fallback to IPv4 instead. */
+const loopbackHosts = hasIpv6 ? ['127.0.0.1', '[::1]'] : ['127.0.0.1'];
+
+test.for([undefined, 'localhost'])(
+  'a fixed port accepts both addresses of localhost after a restart, with the advertised host %s',
+  async (advertisedHost) => {
+    const [port = 0] = await freePorts(1);
+    await using cluster = await createCluster({ port, advertisedHost, topics: { orders: {} } });
+    await cluster.restart(1);
+    for (const host of loopbackHosts) {
+      await using kafka = new Kafka(`${host}:${port}`);
+      expect(await kafka.admin.listTopics()).toEqual(['orders']);
+    }
+  },
+);
 
 test('clients of the advertised listener get the advertised addresses, authenticate and are intercepted', async () => {
   const sasl = { mechanism: 'PLAIN', username: 'app', password: 'secret' } as const;

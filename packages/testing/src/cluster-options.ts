@@ -13,7 +13,8 @@ export interface ClusterOptions {
   readonly brokers?: number;
   /**
    * The port of broker 1. Each further broker uses the next port. With `advertisedHost`, these are the ports of the
-   * advertised listener. Clusters with the same ports cannot run at the same time.
+   * advertised listener. A fixed port accepts connections on 127.0.0.1 and, if the machine has IPv6, on ::1. Clusters
+   * with the same ports cannot run at the same time.
    *
    * @defaultValue free ports
    */
@@ -23,7 +24,7 @@ export interface ClusterOptions {
    * `host.docker.internal`. Each broker then opens a second listener on all network interfaces. Pass
    * `cluster.advertisedBootstrap` to the application. `cluster.bootstrap` stays on 127.0.0.1.
    *
-   * @defaultValue The brokers listen only on 127.0.0.1.
+   * @defaultValue The brokers listen only on the loopback interface.
    */
   readonly advertisedHost?: string | undefined;
   /**
