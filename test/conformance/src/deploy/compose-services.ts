@@ -1,6 +1,6 @@
 /**
- * Loads Kafka service definitions taken from public compose files for the Apache and Confluent images, and checks how
- * Tidelog handles them when only the image name is changed.
+ * Loads Kafka service definitions taken from public compose files for the Apache, Confluent and Bitnami images, and
+ * checks how Tidelog handles them when only the image name is changed.
  *
  * In compose-services.json, a service that is `like` another inherits its environment with the given changes (null
  * unsets a variable). `missing` is the text that Tidelog's error must contain if it cannot start, and `kafka` is the

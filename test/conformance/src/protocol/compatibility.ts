@@ -193,7 +193,8 @@ const composeHead = `## Docker Compose files
 The table shows what happens when a Kafka service from a public compose file is started with only the image name
 changed. If Tidelog cannot start, its first log line gives the reason. The last column shows how Apache Kafka's
 configuration validation treats the same settings.
-\`test/conformance/src/deploy/compose-start.ts\` runs these services in containers on request.
+\`test/conformance/src/deploy/compose-start.ts\` runs these services in containers on request. With each single node, it
+uses a consumer group and a transaction if the original image supports them.
 **Untested:** the other services in those files, such as Kafka UI and Conduktor.`;
 
 const foot = `## Storage, configuration and clients
