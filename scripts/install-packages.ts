@@ -2,10 +2,12 @@
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
+import { isWorkspaceRoot, packageManagerOf, type PackageManager } from './package-manager.ts';
 import { run } from './portable.ts';
 import { packAll } from './release/pack.ts';
 
 const help = `Builds packages from this clone and installs them into the project in the current directory.
+The project can be the root or a package of an npm, pnpm or Yarn workspace.
 
 Usage:
   npm --prefix <path to the clone> run install-packages -- [package]...
@@ -55,10 +57,16 @@ console.log(`Installed into ${project}.`);
 
 /** Adds a dependency with the package manager that the project uses. */
 function add(args: readonly string[]): void {
-  const uses = (lockFile: string): boolean => existsSync(join(project, lockFile));
-  const manager = uses('pnpm-lock.yaml') ? 'pnpm' : uses('yarn.lock') ? 'yarn' : 'npm';
+  const manager = packageManagerOf(project);
   // Drop the variables that npm derived from --prefix, because they would make it install into the clone.
   const env = Object.fromEntries(Object.entries(process.env).filter(([key]) => !/^npm_config_.*prefix$/i.test(key)));
-  const quiet = manager === 'npm' ? ['--no-audit', '--no-fund'] : [];
-  run(manager, ['add', ...quiet, ...args], { cwd: project, env, stdio: 'inherit' });
+  run(manager, ['add', ...flagsOf(manager), ...args], { cwd: project, env, stdio: 'inherit' });
+}
+
+function flagsOf(manager: PackageManager): string[] {
+  if (manager === 'npm') return ['--no-audit', '--no-fund'];
+  if (!isWorkspaceRoot(project)) return [];
+  // pnpm and Yarn 1 need this flag in the root of a workspace. Later versions of Yarn reject it.
+  const needsFlag = manager === 'pnpm' || run('yarn', ['--version'], { cwd: project }).startsWith('1.');
+  return needsFlag ? ['--ignore-workspace-root-check'] : [];
 }
