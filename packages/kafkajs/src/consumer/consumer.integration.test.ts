@@ -152,6 +152,17 @@ test('eachBatch redelivers the messages that it did not resolve', async () => {
   expect(commits).toContainEqual([{ topic: 'batches', partitions: [{ partition: 0, offset: '4' }] }]);
 });
 
+test('unlike kafkajs, the consumer commits its starting offset although no message was resolved', async () => {
+  await filled('unresolved', 1);
+  let hasBatch = false;
+  const eachBatch = async (): Promise<void> => void (hasBatch = true);
+  await runUntil(await consumerOf('unresolved'), () => hasBatch, { eachBatchAutoResolve: false, eachBatch });
+  const admin = kafka.admin();
+  const offsets = await admin.fetchOffsets({ groupId: 'unresolved', topics: ['unresolved'] });
+  await admin.disconnect();
+  expect(offsets).toMatchObject([{ partitions: [{ offset: '0' }] }]);
+});
+
 test('seek moves to a given offset and to the beginning of the partition', async () => {
   await filled('seeks', 5);
   const seen: string[] = [];

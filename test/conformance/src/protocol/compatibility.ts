@@ -109,6 +109,9 @@ for applications.
 
 const differences = `## Deliberate differences
 
+- **A Metadata request that creates a topic automatically** waits for the topic and returns it. Kafka responds with
+  \`UNKNOWN_TOPIC_OR_PARTITION\`, so kafkajs's first \`subscribe\` to a new topic throws there. A test that relies
+  on this [passes only on Tidelog](../../packages/testing/README.md#differences-from-apache-kafka).
 - **A dynamic broker setting with an unknown key** fails with \`INVALID_CONFIG\`. Kafka stores it for its plugins.
   Tidelog has no plugins, so the key is a mistake that would have no effect.
 - **A topic name that differs from another only in case** fails with \`INVALID_TOPIC_EXCEPTION\` if the controller's
@@ -193,8 +196,8 @@ const composeHead = `## Docker Compose files
 The table shows what happens when a Kafka service from a public compose file is started with only the image name
 changed. If Tidelog cannot start, its first log line gives the reason. The last column shows how Apache Kafka's
 configuration validation treats the same settings.
-\`test/conformance/src/deploy/compose-start.ts\` runs these services in containers on request. With each single node, it
-uses a consumer group and a transaction if the original image supports them.
+\`test/conformance/src/deploy/compose-start.ts\` runs these services in containers on request. With each single
+node, it uses a consumer group and a transaction if the original image supports them.
 **Untested:** the other services in those files, such as Kafka UI and Conduktor.`;
 
 const foot = `## Storage, configuration and clients
