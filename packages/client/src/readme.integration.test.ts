@@ -44,7 +44,8 @@ test("the producer and consumer in the project's README run as printed", async (
   await using cluster = await createCluster();
   const projectReadme = readFileSync(join(import.meta.dirname, '../../../README.md'), 'utf8');
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runExamples(projectReadme.matchAll(/^```js\n(.*?)^```/gms), cluster.bootstrap);
+  const example = projectReadme.slice(projectReadme.indexOf('\n## Example\n'));
+  await runExamples(example.matchAll(/^```js\n(.*?)^```/gms), cluster.bootstrap);
   expect(log.mock.calls).toEqual([['order-1: 2 x pizza']]);
 });
 

@@ -7,8 +7,10 @@ import { join } from 'node:path';
 import { must } from '@tidelog/base';
 import * as client from '@tidelog/client';
 import { tidelogCommand } from '@tidelog/harness';
-import { onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { freePorts } from './free-ports.ts';
 import * as kit from './public.ts';
+import { readArguments, runWithCluster, type RunOptions } from './run-with-cluster.ts';
 
 const modules = { 'node:assert/strict': assert, 'node:fs': fs, '@tidelog/client': client, '@tidelog/testing': kit };
 const AsyncFunction = (async () => undefined).constructor as new (
@@ -23,10 +25,11 @@ function codeAfter(page: string, heading: string): string {
 
 /** Runs a code block that declares one test. */
 async function runTest(code: string): Promise<void> {
-  let body: (() => Promise<void>) | undefined;
+  let body: ((context: object) => Promise<void>) | undefined;
+  const declare = (_name: string, given: typeof body): void => void (body = given);
   const script = code.replaceAll(/^import (.*?) from ('.*?');/gm, 'const $1 = modules[$2];');
-  await new AsyncFunction('modules', 'test', script)(modules, (_name: string, given: typeof body) => (body = given));
-  await must(body)();
+  await new AsyncFunction('modules', 'test', `{${script}}`)({ ...modules, 'node:test': { test: declare } }, declare);
+  await must(body)({ after: onTestFinished });
 }
 
 test('the recipe for TLS, SASL and ACLs passes as printed', async () => {
@@ -36,4 +39,15 @@ test('the recipe for TLS, SASL and ACLs passes as printed', async () => {
   execFileSync(program, args);
   const code = codeAfter('../README.md', 'TLS, SASL and ACLs');
   await runTest(code.replaceAll(/'certs\/(.*?)'/g, (_, name: string) => JSON.stringify(join(directory, name))));
+});
+
+test("the test in the project's README passes as printed", async () => {
+  await runTest(codeAfter('../../../README.md', 'Run your tests on Tidelog'));
+});
+
+test('a command reaches a fixed port on localhost, where the topics of --topic exist', async () => {
+  const [port] = await freePorts(1);
+  const { program, args } = tidelogCommand('topics', 'describe', 'orders', '--bootstrap-server', `localhost:${port}`);
+  const options = readArguments(['--port', `${port}`, '--topic', 'orders:6', '--', program, ...args]);
+  expect(await runWithCluster(options as RunOptions)).toBe(0);
 });
