@@ -73,7 +73,6 @@ export type { Broker, Partition, Topic } from './cluster/core/cluster-image.ts';
 export type { RequestListener, RequestEvent } from './cluster/request-event.ts';
 export type { Prometheus } from './telemetry/metrics.ts';
 export type { OpenTelemetry } from './telemetry/open-telemetry.ts';
-export type { ProcessEvent, ProduceEvent } from './telemetry/tracing.ts';
 export { Consumer, type PartitionLag } from './consumer/consumer.ts';
 export type { BatchOptions } from './consumer/batch-collector.ts';
 export type { FailureOptions } from './consumer/failure-policy.ts';

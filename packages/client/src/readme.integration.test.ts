@@ -1,5 +1,4 @@
 /** Runs the README's examples, concatenated into one program, against a test cluster. */
-import { tracingChannel, type TracingChannelSubscribers } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
@@ -10,23 +9,9 @@ import * as client from './public.ts';
 
 const modules = {
   '@tidelog/client': client,
-  'node:diagnostics_channel': { tracingChannel: channelForThisTest },
   'prom-client': prometheus,
 };
 const readme = readFileSync(join(import.meta.dirname, '../README.md'), 'utf8');
-
-/**
- * Returns a diagnostics channel whose subscribers are removed after this test, so that the example does not add headers
- * to the records of later tests.
- */
-function channelForThisTest(name: string): object {
-  const channel = tracingChannel(name);
-  const subscribe = (subscribers: TracingChannelSubscribers<object>): void => {
-    channel.subscribe(subscribers);
-    onTestFinished(() => channel.unsubscribe(subscribers));
-  };
-  return { subscribe };
-}
 
 /** Runs code blocks as one program against `bootstrap`, with their imports resolved from `modules`. */
 async function runExamples(blocks: Iterable<RegExpExecArray>, bootstrap: string): Promise<void> {
@@ -56,15 +41,10 @@ test('the examples in the client README run as printed', async () => {
   const debug = vi.spyOn(console, 'debug').mockImplementation(() => undefined);
   await runExamples(readme.matchAll(/^```ts\n(.*?)^```/gms), cluster.bootstrap);
   const printed = log.mock.calls.map(([line]) => String(line));
-  const traced = debug.mock.calls.map(([line]) => String(line));
+  const measured = debug.mock.calls.map(([line]) => String(line));
   vi.restoreAllMocks();
   expect(printed).toEqual(['written to partition 0 at offset 0', 'o-1 ordered 2 pizza']);
-  expect(traced).toEqual([
-    'produced to traced at offset 0',
-    'processing traced in trace 00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01',
-    'produced to measured at offset 0',
-    expect.stringContaining('{client_id="tidelog-client",topic="measured"} 1'),
-  ]);
+  expect(measured).toEqual([expect.stringContaining('{client_id="tidelog-client",topic="measured"} 1')]);
   await using kafka = new client.Kafka(cluster.bootstrap);
   const bills: string[] = [];
   for await (const { value } of kafka.consumer({ topics: ['bills'], stopAtEnd: true })) bills.push(String(value));

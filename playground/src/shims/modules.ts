@@ -25,7 +25,6 @@ const timerHandle = () => ({ _destroyed: false });
 const modules: Readonly<Record<string, object>> = {
   'node:async_hooks': { AsyncResource },
   'node:buffer': { Buffer },
-  'node:diagnostics_channel': { tracingChannel: () => ({ hasSubscribers: false }) },
   'node:os': { hostname: () => 'playground' },
   'node:path': path,
   'node:perf_hooks': { performance },

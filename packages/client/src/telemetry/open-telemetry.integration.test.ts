@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import * as tracing from '@opentelemetry/api';
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
 import { silentLogger } from '@tidelog/base';
@@ -8,8 +9,9 @@ import { shareCluster } from '../testing/shared-cluster.ts';
 const shared = shareCluster({ settings: { 'num.partitions': 1 } });
 const exporter = new InMemorySpanExporter();
 let kafka: Kafka;
+const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
 
-beforeAll(() => new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register());
+beforeAll(() => provider.register());
 beforeEach(() => {
   exporter.reset();
   kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, tracing });
@@ -106,4 +108,22 @@ test('an untraced dead letter does not join the trace that started the consumer'
     return consumer.run(() => Promise.reject(new Error('failed')), { deadLetter: 'rejected' });
   });
   expect(pathsTo('send rejected')).toEqual(['send rejected']);
+});
+
+/** Loads the API again, as an application does whose ES modules and CommonJS modules get separate copies. */
+function anotherCopyOfTheApi(): typeof tracing {
+  const require = createRequire(import.meta.url);
+  for (const path of Object.keys(require.cache))
+    if (/@opentelemetry[\\/]api[\\/]/.test(path)) Reflect.deleteProperty(require.cache, path);
+  return require('@opentelemetry/api') as typeof tracing;
+}
+
+test('a client that is created before the SDK starts emits spans, even with its own copy of the API', async () => {
+  tracing.trace.disable();
+  await using early = new Kafka({ brokers: shared.servers.bootstrap, tracing: anotherCopyOfTheApi() });
+  await early.producer().send('early', { value: 'untraced' });
+  tracing.trace.setGlobalTracerProvider(provider);
+  await early.producer().send('early', { value: 'traced' });
+  await early.consumer({ topics: ['early'], stopAtEnd: true }).run(() => undefined);
+  expect(pathsTo('process early')).toEqual(['process early', 'send early > process early']);
 });

@@ -67,7 +67,6 @@ const headerGetter = {
 
 export class ClientTracing {
   readonly #api: OpenTelemetry;
-  readonly #tracer: Tracer;
   readonly #clientId: string;
 
   constructor(api: OpenTelemetry, clientId: string) {
@@ -76,7 +75,6 @@ export class ClientTracing {
       throw new KafkaError('INVALID_ARGUMENT', text);
     }
     this.#api = api;
-    this.#tracer = api.trace.getTracer('@tidelog/client');
     this.#clientId = clientId;
   }
 
@@ -133,6 +131,14 @@ export class ClientTracing {
   /** Runs work that is unrelated to the active span. */
   inRootContext<T>(work: () => T): T {
     return this.#api.context.with(this.#api.ROOT_CONTEXT, work);
+  }
+
+  /**
+   * The tracer is not cached. One that was created before the SDK started stays inactive if the SDK uses another copy
+   * of the API, and version 1.10 has separate copies for ES modules and CommonJS.
+   */
+  get #tracer(): Tracer {
+    return this.#api.trace.getTracer('@tidelog/client');
   }
 
   #extract(context: object, headers: MessageHeaders): object {

@@ -6,7 +6,6 @@
  */
 import assert from 'node:assert/strict';
 import { randomBytes, randomUUID } from 'node:crypto';
-import { tracingChannel } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { Readable, Writable } from 'node:stream';
@@ -181,18 +180,6 @@ const scenarios: Record<string, () => Promise<void>> = {
     });
     assert.equal(await done.promise, 'job');
     await worker.close();
-  },
-
-  async tracing() {
-    const name = await topicWith([]);
-    const channels = ['tidelog:produce', 'tidelog:process'].map((one) => tracingChannel<{ topic: string }>(one));
-    let events = 0;
-    const subscriber = { asyncEnd: ({ topic }: { topic: string }) => void (topic === name && events++) };
-    for (const channel of channels) channel.subscribe(subscriber);
-    await kafka.producer().send(name, { value: 'traced' });
-    await kafka.consumer({ topics: [name], stopAtEnd: true }).run(() => undefined);
-    for (const channel of channels) channel.unsubscribe(subscriber);
-    assert.equal(events, 2);
   },
 
   async 'mutual TLS with each SASL mechanism'() {
