@@ -9,7 +9,13 @@ export { KafkaError, type ClientErrorCode, type KafkaErrorCode } from './kafka-e
 export { Producer } from './producer/producer.ts';
 export type { Transaction } from './producer/transaction.ts';
 export type { ConsumerGroupMetadata, OffsetToCommit } from './producer/transaction-manager.ts';
-export type { Partitioner, PartitionerInput, ProducerOptions, SendOptions } from './producer/options.ts';
+export type {
+  Partitioner,
+  PartitionerInput,
+  ProducerOptions,
+  SendOptions,
+  TransactionOptions,
+} from './producer/options.ts';
 export type { RecordMetadata, PlainRecord, TypedRecord } from './producer/record.ts';
 export { MessageHeaders, type HeadersInput, type HeaderValue } from './message-headers.ts';
 export { Admin } from './admin/admin.ts';

@@ -19,11 +19,20 @@ class AsyncResource {
   }
 }
 
+/** Without an async context, there is never a store. */
+class AsyncLocalStorage {
+  getStore(): undefined {}
+
+  run(_store: unknown, callback: Callback): unknown {
+    return callback();
+  }
+}
+
 /** `realTime` probes the timers when it loads. All timers that matter belong to the simulated `World`. */
 const timerHandle = () => ({ _destroyed: false });
 
 const modules: Readonly<Record<string, object>> = {
-  'node:async_hooks': { AsyncResource },
+  'node:async_hooks': { AsyncLocalStorage, AsyncResource },
   'node:buffer': { Buffer },
   'node:os': { hostname: () => 'playground' },
   'node:path': path,

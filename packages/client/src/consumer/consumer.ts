@@ -316,7 +316,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * @throws {KafkaError} `INVALID_ARGUMENT` if the consumer has no `group` or the producer has no `transactionalId`;
    *   `PRODUCER_FENCED` if another producer took over the transactional ID; `MESSAGE_TOO_LARGE`,
    *   `RECORD_LIST_TOO_LARGE` or an authorization error if the broker rejects the output; `COMMIT_UNKNOWN` if the
-   *   call is stopped before an unconfirmed commit is resolved; or the codes listed for {@link run}.
+   *   call is stopped before an unconfirmed commit is resolved; `CLOSED` if closing the producer aborts a batch; or
+   *   the codes listed for {@link run}.
    * @example
    * ```ts
    * const producer = kafka.producer({ transactionalId: 'invoicer-1' });
@@ -405,7 +406,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
           return;
         }
         if (hasCode(error, 'COMMIT_UNKNOWN')) unknownCommit = error;
-        if (isLast) throw unknownCommit ?? error;
+        if (isLast || hasCode(error, 'CLOSED')) throw unknownCommit ?? error;
         if (!canRetryTransaction(error)) throw error;
         if (batch !== undefined) this.#onTransformFailed(batch, error);
         this.#cluster.logger.warn(

@@ -164,6 +164,7 @@ async function handle<M extends Message<unknown, unknown>>(
   messages: readonly M[],
   transaction: Transaction,
 ): Promise<void> {
+  transaction.interrupted.throwIfAborted();
   const batch = new ReceivedBatch(part.call, part.lease, messages) as MessageBatch<M> as BatchOf<M>;
   const state = stores?.of(part.lease.buffer).begin();
   // The scope keeps a handler's `AsyncLocalStorage.enterWith` from reaching the next batch.
@@ -171,6 +172,8 @@ async function handle<M extends Message<unknown, unknown>>(
   if (messages.length > 0) await callHandler(part.call, run, batch, runtime.traceScope).finally(() => state?.seal());
   part.changes = state?.changes;
   if (runtime.slice.isOver) await runtime.slice.next();
+  // If the producer was closed meanwhile, the loop has ended and would never release another batch.
+  transaction.interrupted.throwIfAborted();
 }
 
 /**

@@ -14,7 +14,7 @@ import { must, zeroUuid, type Millis, type TopicPartition, type Uuid } from '@ti
 import { EndTxn, ErrorCode, InitProducerId, Metadata, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
 import { acceptErrorCodes } from '../admin/items.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { hasCode, throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import type { ProducerIdAndEpoch } from './core/batch.ts';
@@ -52,6 +52,8 @@ export interface TransactionManagerOptions {
   readonly transactionalId: string;
   /** The time in milliseconds after which the coordinator aborts an open transaction (transaction.timeout.ms). */
   readonly timeoutMs: Millis;
+  /** Cancels all requests except those of `end`. A retry after `close` could fence the ID's next producer. */
+  readonly abandoned: AbortSignal;
 }
 
 /** The transaction.version that introduced per-transaction epochs and implicit partition registration (KIP-890). */
@@ -68,6 +70,7 @@ export class TransactionManager {
   readonly #cluster: Cluster;
   readonly #timeoutMs: Millis;
   readonly #coordinator: RequestTarget;
+  readonly #requestOptions: { readonly signal: AbortSignal };
   /** True if the current transaction has records or offsets, and therefore needs an EndTxn request. */
   isUsed = false;
   #identity: ProducerIdAndEpoch | undefined;
@@ -86,11 +89,12 @@ export class TransactionManager {
    */
   #scope: TransactionScope | undefined;
 
-  constructor({ cluster, transactionalId, timeoutMs }: TransactionManagerOptions) {
+  constructor({ cluster, transactionalId, timeoutMs, abandoned }: TransactionManagerOptions) {
     this.id = transactionalId;
     this.#cluster = cluster;
     this.#timeoutMs = timeoutMs;
     this.#coordinator = routeTo.transactionCoordinator(transactionalId);
+    this.#requestOptions = { signal: abandoned };
   }
 
   /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
@@ -128,12 +132,12 @@ export class TransactionManager {
     if (this.#fenced !== undefined) throw this.#fenced;
     if (this.#unresolved !== undefined) await this.#endUnresolved(this.#unresolved);
     if (this.#identity !== undefined) return this.#identity;
-    const { 'transaction.version': feature } = await describeFeatures(this.#cluster, {});
+    const { 'transaction.version': feature } = await describeFeatures(this.#cluster, this.#requestOptions);
     const isOlder = (feature?.level ?? 0) < ownEpochsSince;
-    this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id) : undefined;
+    this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id, this.#requestOptions.signal) : undefined;
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
-    const response = await this.#cluster.request(this.#coordinator, InitProducerId, request);
+    const response = await this.#cluster.request(this.#coordinator, InitProducerId, request, this.#requestOptions);
     this.#checkResponse(`Cannot initialize transactional ID ${this.id}`, response.errorCode);
     this.#identity = { producerId: response.producerId, epoch: response.producerEpoch };
     return this.#identity;
@@ -143,7 +147,8 @@ export class TransactionManager {
    * Commits or aborts, and resolves once the decision is durable. Rejects with COMMIT_UNKNOWN for an unconfirmed
    * commit.
    */
-  async end(committed: boolean): Promise<void> {
+  async end(outcome: 'commit' | 'abort', signal: AbortSignal): Promise<void> {
+    const committed = outcome === 'commit';
     const identity = await this.#currentIdentity();
     this.isUsed = false;
     this.#identity = undefined;
@@ -151,12 +156,12 @@ export class TransactionManager {
     const wasClosed = this.#cluster.isClosed;
     let attempts = 1;
     try {
-      await this.#end(identity, committed, () => attempts++);
+      await this.#end(identity, committed, { signal, onRetry: () => attempts++ });
     } catch (error) {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#timedOut(error);
       // The commit has certainly failed only if the first attempt was rejected. If a retry was rejected, an earlier
-      // attempt may have committed, so the outcome is unknown. The same holds if the client was closed meanwhile.
+      // attempt may have committed, so the outcome is unknown. The same holds if the producer was closed meanwhile.
       const isInterrupted = !wasClosed && hasCode(error, 'CLOSED');
       if (attempts === 1 && !isRetriableError(error) && !isInterrupted) throw error;
       const text = `The outcome of the transaction commit for ${this.id} is unknown`;
@@ -224,10 +229,10 @@ export class TransactionManager {
     this.#unresolved = undefined;
   }
 
-  async #end(identity: ProducerIdAndEpoch, committed: boolean, onRetry?: () => void): Promise<void> {
+  async #end(identity: ProducerIdAndEpoch, committed: boolean, how: RequestOptions = {}): Promise<void> {
     const { producerId, epoch: producerEpoch } = identity;
     const request = { transactionalId: this.id, producerId, producerEpoch, committed };
-    const options = { maxVersion: this.#scope && older.end, onRetry };
+    const options = { ...this.#requestOptions, ...how, maxVersion: this.#scope && older.end };
     const response = await this.#cluster.request(this.#coordinator, EndTxn, request, options);
     this.#checkResponse(`Cannot ${committed ? 'commit' : 'abort'} the transaction of ${this.id}`, response.errorCode);
     this.#unresolved = undefined;
@@ -246,6 +251,7 @@ export class TransactionManager {
     // If there are no offsets, return without marking the transaction as used. Otherwise the producer would send EndTxn
     // for a transaction that the coordinator never started, which would fail.
     if (offsets.length === 0) return;
+    this.#requestOptions.signal.throwIfAborted();
     this.isUsed = true;
     const { producerId, epoch: producerEpoch } = await this.#currentIdentity();
     const byTopic = Map.groupBy(offsets, ({ topic }) => topic);
@@ -264,7 +270,7 @@ export class TransactionManager {
     const { memberId = '', epoch: generationIdOrMemberEpoch = -1 } = member ?? {};
     const producer = { transactionalId: this.id, producerId, producerEpoch };
     const request = { ...producer, groupId, memberId, generationIdOrMemberEpoch, topics };
-    const options = { maxVersion: this.#scope && older.commitOffsets };
+    const options = { ...this.#requestOptions, maxVersion: this.#scope && older.commitOffsets };
     const coordinator = routeTo.groupCoordinator(groupId);
     let isByName = false;
     const requestFor = (version: number): typeof request => {

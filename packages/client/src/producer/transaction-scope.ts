@@ -16,12 +16,14 @@ const maxVersion = 3;
 export class TransactionScope {
   readonly #cluster: Cluster;
   readonly #transactionalId: string;
+  readonly #signal: AbortSignal;
   readonly #partitions = new Set<string>();
   #last: Promise<void> = Promise.resolve();
 
-  constructor(cluster: Cluster, transactionalId: string) {
+  constructor(cluster: Cluster, transactionalId: string, signal: AbortSignal) {
     this.#cluster = cluster;
     this.#transactionalId = transactionalId;
+    this.#signal = signal;
   }
 
   /** Adds partitions to the transaction. Calls resolve in order, so that Produce requests are not reordered. */
@@ -38,6 +40,7 @@ export class TransactionScope {
       routeTo.transactionCoordinator(transactionalId),
       AddOffsetsToTxn,
       request,
+      { signal: this.#signal },
     );
     throwIfError(`Cannot add group ${groupId} to the transaction of ${transactionalId}`, response.errorCode);
   }
@@ -60,7 +63,7 @@ export class TransactionScope {
         return { name, partitions: of.map(({ partition }) => partition) };
       }),
     };
-    const options = { maxVersion, retryOn: isRetriable };
+    const options = { maxVersion, retryOn: isRetriable, signal: this.#signal };
     const response = await this.#cluster.request(
       routeTo.transactionCoordinator(this.#transactionalId),
       AddPartitionsToTxn,

@@ -4,7 +4,7 @@ import type { SendOptions } from './options.ts';
 import type { AnyTopic, RecordFor, RecordMetadata } from './record.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit, TransactionManager } from './transaction-manager.ts';
 
-export interface TransactionOptions {
+export interface TransactionHost {
   readonly transactions: TransactionManager;
   /** Sends records and reports a failure to `onFailed`, so that the caller may ignore the promise. */
   readonly send: <Topic extends AnyTopic>(
@@ -15,6 +15,8 @@ export interface TransactionOptions {
   ) => Promise<RecordMetadata | RecordMetadata[]>;
   /** Resolves when all records have been delivered or have failed. */
   readonly flush: () => Promise<void>;
+  /** Aborts if the transaction must end while its callback is still running. */
+  readonly interrupted: AbortSignal;
 }
 
 /**
@@ -30,7 +32,7 @@ export interface TransactionOptions {
  * ```
  */
 export class Transaction {
-  readonly #options: TransactionOptions;
+  readonly #options: TransactionHost;
   readonly #commits: Promise<void>[] = [];
   /** True once the callback has finished. Later calls are rejected, and abort the transaction if it is still open. */
   #isEnding = false;
@@ -42,7 +44,7 @@ export class Transaction {
   };
 
   /** @internal */
-  constructor(options: TransactionOptions) {
+  constructor(options: TransactionHost) {
     this.#options = options;
   }
 
@@ -50,7 +52,8 @@ export class Transaction {
    * Sends a record in this transaction. Awaiting the result is optional: the commit waits for all records, and any
    * failed or aborted call aborts the transaction.
    *
-   * @throws {KafkaError} `INVALID_ARGUMENT` if the transaction has ended, or an error of `Producer.send`.
+   * @throws {KafkaError} `INVALID_ARGUMENT` if the transaction has ended; `CLOSED` if closing the producer has aborted
+   *   it; or an error of `Producer.send`.
    */
   send<Topic extends AnyTopic>(topic: Topic, record: RecordFor<Topic>, options?: SendOptions): Promise<RecordMetadata>;
   /** Sends several records in this transaction, and resolves with their metadata in the same order. */
@@ -87,6 +90,11 @@ export class Transaction {
     return commit;
   }
 
+  /** @internal Aborts if `close` or a signal ends the transaction. Its callback may still be running then. */
+  get interrupted(): AbortSignal {
+    return this.#options.interrupted;
+  }
+
   /** @internal Waits for all sends and offset commits. Rejects with the first failure. */
   async settled(): Promise<void> {
     this.#isEnding = true;
@@ -100,6 +108,8 @@ export class Transaction {
    * rejection is deliberately left unhandled, so that the application notices the lost write.
    */
   #reject(): Promise<never> {
+    const { interrupted } = this;
+    if (interrupted.aborted && !this.#isCommitted) return this.#follow(Promise.reject(interrupted.reason));
     const text = 'This transaction has ended: make all of its calls before the transaction callback returns';
     const rejection = Promise.reject(new KafkaError('INVALID_ARGUMENT', text));
     return this.#isCommitted ? rejection : this.#follow(rejection);

@@ -208,3 +208,23 @@ test('only a producer with idempotent: true needs permission to obtain a produce
   denial.remove();
   await Promise.all([plain.disconnect(), idempotent.disconnect()]);
 });
+
+test('disconnect aborts an active transaction, and awaits a commit that waits for its sends', async () => {
+  const producer = kafka.producer({ transactionalId: 'deployed' });
+  const record = (value: string) => ({ topic: 'deploys', messages: [{ value, partition: 0 }] });
+  await producer.connect();
+  const active = await producer.transaction();
+  await active.send(record('aborted'));
+  await producer.disconnect();
+  expect(active.isActive()).toBe(false);
+  await expect(active.send(record('late'))).rejects.toMatchObject({ cause: { code: 'CLOSED' } });
+  await expect(active.commit()).rejects.toMatchObject({ cause: { code: 'CLOSED' } });
+  await active.abort();
+
+  // Another ID does not fence the first transaction, which would hide these records if it were still open.
+  const successor = kafka.producer({ transactionalId: 'successor' });
+  await successor.connect();
+  const committed = await successor.transaction();
+  await Promise.all([committed.send(record('committed')), committed.commit(), successor.disconnect()]);
+  expect(await servers.waitForRecords('deploys', { count: 1 })).toMatchObject([{ value: 'committed' }]);
+});

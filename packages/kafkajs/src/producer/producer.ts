@@ -37,7 +37,7 @@ import {
   type WrittenRecord,
 } from './record.ts';
 import { SendQueue } from './send-queue.ts';
-import { openTransaction, type Transaction } from './transaction.ts';
+import { openTransaction, type OpenTransaction, type Transaction } from './transaction.ts';
 
 /** Options for `kafka.producer()`. */
 export interface ProducerConfig {
@@ -107,7 +107,10 @@ export type Producer = Sender & {
    * @throws {KafkaJSSASLAuthenticationError} If authentication fails.
    */
   connect(): Promise<void>;
-  /** Waits for pending sends until they have made no progress for 20 seconds, then closes the connections. */
+  /**
+   * Waits for pending sends and a pending commit until they have made no progress for 20 seconds, then closes the
+   * connections. It aborts a transaction that is still active.
+   */
   disconnect(): Promise<void>;
   /**
    * Begins a transaction, which must be ended with its `commit()` or `abort()`.
@@ -131,6 +134,7 @@ export class BatchingProducer implements Producer {
   readonly #producers = new Map<string, ClientProducer>();
   readonly #queue: SendQueue;
   #kafka: Kafka | undefined;
+  #transaction: OpenTransaction | undefined;
   #isDisconnecting = false;
 
   constructor(config: ProducerConfig, settings: ClientSettings) {
@@ -169,7 +173,9 @@ export class BatchingProducer implements Producer {
       const cluster = this.#kafka?.cluster;
       if (cluster !== undefined) {
         const closingSince = cluster.beginClose();
-        await untilStalled(cluster.world, this.#queue.drained(), () => closingSince);
+        // A commit that waits for its sends has not reached that client either.
+        const ended = this.#transaction?.isEnding() === true ? this.#transaction.ended : undefined;
+        await untilStalled(cluster.world, Promise.allSettled([this.#queue.drained(), ended]), () => closingSince);
       }
       await withKafkaJSErrors(() => this.#client.disconnect());
     } finally {
@@ -191,10 +197,12 @@ export class BatchingProducer implements Producer {
       throw new KafkaJSNonRetriableError('Must provide transactional id for transactional producer');
     }
     const kafka = this.#connected();
+    if (this.#transaction !== undefined)
+      throw new KafkaJSNonRetriableError('This producer already has an open transaction');
     const producer = this.#producer('transactions', () => {
       return kafka.producer({ ...this.#options, transactionalId, transactionTimeoutMs });
     });
-    return await openTransaction(kafka, producer, async (transaction, { topicMessages = [], compression = 0 }) => {
+    const open = openTransaction(kafka, producer, async (transaction, { topicMessages = [], compression = 0 }) => {
       checkTopicMessages(topicMessages);
       const codec = codecOf(compression);
       return await this.#sendAll(topicMessages, (topic, records) => {
@@ -202,6 +210,10 @@ export class BatchingProducer implements Producer {
         return Promise.all(records.map((record) => transaction.send(topic, record)));
       });
     });
+    const onEnded = (): void => (this.#transaction = undefined);
+    this.#transaction = open;
+    open.ended.then(onEnded, onEnded);
+    return await open.begun;
   };
 
   /**

@@ -54,7 +54,7 @@ export type Transaction = {
   commit(): Promise<void>;
   /** Aborts the transaction. */
   abort(): Promise<void>;
-  /** Returns true until `commit` or `abort` is called. */
+  /** Returns true until `commit` or `abort` is called, or the producer disconnects. */
   isActive(): boolean;
 };
 
@@ -62,23 +62,46 @@ type SendIn = (transaction: ClientTransaction, batch: ProducerBatch) => Promise<
 
 const aborted = Symbol('aborted');
 
+/** @internal A transaction from its begin until it has ended. */
+export interface OpenTransaction {
+  readonly begun: Promise<Transaction>;
+  readonly ended: Promise<void>;
+  /** Returns true once the application has called `commit` or `abort`. */
+  readonly isEnding: () => boolean;
+}
+
 /** @internal */
-export async function openTransaction(kafka: Kafka, producer: Producer, send: SendIn): Promise<Transaction> {
-  const begun = Promise.withResolvers<ClientTransaction>();
+export function openTransaction(kafka: Kafka, producer: Producer, send: SendIn): OpenTransaction {
+  const begun = Promise.withResolvers<Transaction>();
   const ending = Promise.withResolvers<void>();
-  let isActive = true;
+  let isEnding = false;
   const ended = producer.transaction((transaction) => {
-    begun.resolve(transaction);
+    const end = (decision: Promise<unknown>): Promise<void> => {
+      isEnding = true;
+      decision.then(() => ending.resolve(), ending.reject);
+      return ended;
+    };
+    begun.resolve(adapt(transaction, { kafka, send, end, isEnding: () => isEnding }));
     return ending.promise;
   });
   ended.catch((error: unknown) => begun.reject(toKafkaJSError(error)));
-  const transaction = await begun.promise;
+  return { begun: begun.promise, ended, isEnding: () => isEnding };
+}
 
-  const whileActive = async <T>(run: () => Promise<T>): Promise<T> => {
-    if (!isActive)
+interface Adapter extends Pick<OpenTransaction, 'isEnding'> {
+  readonly kafka: Kafka;
+  readonly send: SendIn;
+  /** Commits if `decision` resolves, and aborts if it rejects. Settles when the transaction has ended. */
+  readonly end: (decision: Promise<unknown>) => Promise<void>;
+}
+
+function adapt(transaction: ClientTransaction, { kafka, send, end, isEnding }: Adapter): Transaction {
+  const whileActive = <T>(run: () => Promise<T>): Promise<T> =>
+    withKafkaJSErrors(() => {
+      transaction.interrupted.throwIfAborted();
+      if (!isEnding()) return run();
       throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
-    return await withKafkaJSErrors(run);
-  };
+    });
   // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
   // that, because it does not know about a send that is still waiting for topic metadata.
   const sending = new Set<Promise<unknown>>();
@@ -106,20 +129,14 @@ export async function openTransaction(kafka: Kafka, producer: Producer, send: Se
         ),
       );
     },
-    commit: () =>
-      whileActive(async () => {
-        isActive = false;
-        Promise.all(sending).then(() => ending.resolve(), ending.reject);
-        await ended;
-      }),
-    abort: () =>
-      whileActive(async () => {
-        isActive = false;
-        ending.reject(aborted);
-        await ended.catch((error: unknown) => {
-          if (error !== aborted) throw error;
-        });
-      }),
-    isActive: () => isActive,
+    commit: () => whileActive(() => end(Promise.all(sending))),
+    abort: async () => {
+      // `disconnect` has aborted the transaction. A rejection would hide the error that the application is handling.
+      if (transaction.interrupted.aborted) return;
+      await whileActive(() => end(Promise.reject(aborted))).catch((error: unknown) => {
+        if (error !== aborted) throw error;
+      });
+    },
+    isActive: () => !isEnding() && !transaction.interrupted.aborted,
   };
 }

@@ -124,9 +124,13 @@ const scenarios: Record<string, () => Promise<void>> = {
     const producer = kafka.producer({ transactionalId: input });
     const aborted = producer.transaction(async (transaction) => {
       await transaction.send(output, { value: 'aborted' });
+      await assert.rejects(
+        producer.transaction(() => undefined),
+        { code: 'INVALID_ARGUMENT' },
+      );
       throw new Error('abort');
     });
-    await assert.rejects(aborted, { message: 'abort' });
+    await Promise.all([assert.rejects(aborted, { message: 'abort' }), producer.transaction(() => undefined)]);
     await kafka
       .consumer({ group: input, topics: [input], stopAtEnd: true })
       .transform(producer, (batch, transaction) => {
