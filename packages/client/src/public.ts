@@ -84,7 +84,7 @@ export type { BatchOptions } from './consumer/batch-collector.ts';
 export type { FailureOptions } from './consumer/failure-policy.ts';
 export type { HandlerContext } from './consumer/handler-calls.ts';
 export type { MessageStream, StreamMessage } from './consumer/message-stream.ts';
-export type { ConsumerHealth } from './consumer/health.ts';
+export type { Health } from './problem-list.ts';
 export type { BatchHandler, ConsumerBatch, BatchRunOptions } from './consumer/batch-run.ts';
 export type { MessageBatch } from './consumer/message-batch.ts';
 export type { ConsumerOptions, MessageOf, StartPosition, TopicSelector } from './consumer/options.ts';

@@ -59,5 +59,5 @@ test('the underlying client reports a credential provider that does not respond'
   const sasl = { mechanism: 'PLAIN', authenticate };
   await using kafka = new Client({ brokers: servers.bootstrap, sasl, connectTimeoutMs: 200 });
   kafka.admin.listTopics().catch(() => undefined);
-  await expect.poll(() => kafka.cluster.problems, polling).toEqual([expect.stringContaining('provider timed out')]);
+  await expect.poll(() => kafka.health().problems, polling).toEqual([expect.stringContaining('provider timed out')]);
 });

@@ -3,6 +3,7 @@ import { addressText, type Backoff, type Logger, type Millis, type TopicPartitio
 import type { ConnectionSecurity, Endpoint, RequestFor, SendOptions } from '@tidelog/net';
 import { ErrorCode, FindCoordinator, InitProducerId, Metadata, type Api, type ResponseOf } from '@tidelog/protocol';
 import { asKafkaError, brokerError, isRetriableError, KafkaError } from '../kafka-error.ts';
+import { ProblemList } from '../problem-list.ts';
 import type { ClientTracing } from '../telemetry/open-telemetry.ts';
 import { AnyBroker, type Bootstrap } from './any-broker.ts';
 import { ConnectionPool, type ConnectionPurpose } from './connection-pool.ts';
@@ -132,7 +133,7 @@ export interface RequestOptions extends Omit<RequestOnceOptions, 'totalTimeoutMs
    */
   readonly retryOn?: ((errorCode: number) => boolean) | undefined;
   /** Called before each retry. The failed attempt may still have taken effect on the broker. */
-  readonly onRetry?: (() => void) | undefined;
+  readonly onRetry?: ((failure: unknown) => void) | undefined;
   /** `false` makes a single attempt and reports its error instead of `TIMED_OUT`. */
   readonly retry?: boolean | undefined;
 }
@@ -197,6 +198,8 @@ export class Cluster implements AsyncDisposable {
   readonly backoff: Backoff;
   /** Creates OpenTelemetry spans. Undefined without the `tracing` option. */
   readonly tracing: ClientTracing | undefined;
+  /** @internal The problems of the connections and of all writes. Any consumer or worker can be waiting for them. */
+  readonly problems: ProblemList;
   readonly #options: ClusterOptions;
   readonly #connections: ConnectionPool;
   readonly #any: AnyBroker;
@@ -225,6 +228,8 @@ export class Cluster implements AsyncDisposable {
     const { idleTimeoutMs: maxIdleMs = 540_000 } = options;
     const poolOptions = { world, logger, clientId, security, expected, maxIdleMs, ...times };
     this.#connections = new ConnectionPool(poolOptions, options.hasAuthenticated);
+    this.problems = new ProblemList(options);
+    this.problems.set('connections', () => this.#connections.problems);
     this.metadata = new MetadataCache({
       world,
       maxAgeMs: options.metadataMaxAgeMs ?? defaults.metadataMaxAgeMs,
@@ -306,7 +311,7 @@ export class Cluster implements AsyncDisposable {
         this.invalidate(target);
       }
       if (await deadline.backOff()) {
-        options.onRetry?.();
+        options.onRetry?.(deadline.lastFailure);
         continue;
       }
       if (response !== undefined) return response;
@@ -395,11 +400,6 @@ export class Cluster implements AsyncDisposable {
   /** Closes the connections of one purpose and fails their in-flight requests. The next request reconnects. */
   closeConnections(purpose: ConnectionPurpose): void {
     this.#connections.closePurpose(purpose);
-  }
-
-  /** @internal The problems that affect all requests, for health checks. */
-  get problems(): string[] {
-    return this.#connections.problems;
   }
 
   /** Counts a dead letter in the client's metrics, because no request shows it. */

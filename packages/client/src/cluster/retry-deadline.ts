@@ -32,6 +32,11 @@ export class RetryDeadline {
     return Math.max(0, this.#deadline - this.#options.world.clock.monotonic());
   }
 
+  /** The most informative failure so far. */
+  get lastFailure(): unknown {
+    return this.#lastFailure;
+  }
+
   /** Records a failed attempt. The last failure becomes the `cause` of the `TIMED_OUT` error. */
   recordFailure(failure: unknown): void {
     this.#failures++;

@@ -4,6 +4,7 @@ import { bindCallbacks } from '../async-context.ts';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
+import type { Health } from '../problem-list.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { checkComparableKeys, checkTypedTopic } from '../table/compacted-topic.ts';
@@ -14,7 +15,7 @@ import { ConsumerRuntime, type CommitSource } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
 import { Interrupted } from './handler-calls.ts';
 import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
-import { blockedPartitions, maxTransactionMs, type ConsumerHealth } from './health.ts';
+import { blockedPartitions, maxTransactionMs } from './health.ts';
 import {
   messagesOf,
   ReceivedBatch,
@@ -560,8 +561,14 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     return true;
   }
 
-  /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
-  health(): ConsumerHealth {
+  /** @internal Names this part of the client in `Kafka.health`. */
+  get description(): string {
+    const { group } = this.#runtime.options;
+    return group === undefined ? 'Consumer without a group' : `Consumer of group ${group}`;
+  }
+
+  /** Like `Kafka.health`, but without the client's other consumers, workers and tables. */
+  health(): Health {
     return this.#runtime.health;
   }
 

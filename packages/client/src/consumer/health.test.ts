@@ -12,6 +12,7 @@ const fine = {
   searchingSince: undefined,
   missing: [],
   overdue: [],
+  shared: [],
 };
 
 test('reports an unreachable cluster and missing topics', () => {

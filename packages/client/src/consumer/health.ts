@@ -3,21 +3,8 @@
  * the application to notice problems such as an unreachable broker.
  */
 import { errorMessage, type Millis } from '@tidelog/base';
+import { unresponsiveAfterMs, type Health } from '../problem-list.ts';
 import type { PartitionBuffer } from './partition-buffer.ts';
-
-/** The result of `Consumer.health`. */
-export interface ConsumerHealth {
-  /** True if `problems` is empty. */
-  readonly isHealthy: boolean;
-  /**
-   * One message per problem: a fatal error, an error that ended the last run, loop or stream, a stuck handler, a
-   * handler, commit or dead letter that has not succeeded for 10 seconds, a deserializer that fails or hangs, a batch
-   * or commit that `transform` retries, a transaction that it cannot begin, a partition whose state is being restored,
-   * a missing topic, failing SASL authentication, 10 seconds without a broker response, or an open transaction that
-   * has blocked a partition for 15 minutes.
-   */
-  readonly problems: readonly string[];
-}
 
 export interface HealthInputs {
   readonly now: Millis;
@@ -29,22 +16,19 @@ export interface HealthInputs {
   readonly searchingSince: Millis | undefined;
   /** The subscribed topics that do not exist. */
   readonly missing: readonly string[];
-  /** The messages of the client's connections and of the consumer's `ProblemList`. */
+  /** The messages of the consumer's `ProblemList`. */
   readonly overdue: readonly string[];
+  /** The messages of the client's `ProblemList`. */
+  readonly shared: readonly string[];
 }
 
-/**
- * The consumer is unhealthy after this long without a broker response. Fetches normally return within 500 ms, and
- * heartbeats within seconds.
- */
-export const unresponsiveAfterMs: Millis = 10_000;
 /** The default of transaction.max.timeout.ms. The coordinator aborts a transaction that is open for longer. */
 export const maxTransactionMs: Millis = 900_000;
 const maxReportedHandlers = 10;
 
-export function healthOf(inputs: HealthInputs): ConsumerHealth {
-  const { now, failure, buffers, group, searchingSince, missing, overdue } = inputs;
-  const problems = overdue.slice(0, maxReportedHandlers);
+export function healthOf(inputs: HealthInputs): Health {
+  const { now, failure, buffers, group, searchingSince, missing, overdue, shared } = inputs;
+  const problems = [...shared, ...overdue.slice(0, maxReportedHandlers)];
   const secondsSince = (time: Millis): number => Math.round((now - time) / 1000);
   if (failure !== undefined) {
     problems.push(`The consumer has stopped: ${errorMessage(failure)}`);

@@ -8,9 +8,9 @@ import { backoffMs, errorMessage, RateLimitedLog, sleep, type Millis } from '@ti
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
+import { unresponsiveAfterMs } from '../problem-list.ts';
 import { isInvalidRecord } from '../serde/invalid-record.ts';
 import { Interrupted } from './handler-calls.ts';
-import { unresponsiveAfterMs } from './health.ts';
 import { messageOf, type Message, type RecordSource } from './message.ts';
 
 type AnyMessage = Message<unknown, unknown>;

@@ -9,6 +9,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { Topic } from '../cluster/core/cluster-image.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { KafkaError } from '../kafka-error.ts';
+import { blockedText } from '../problem-list.ts';
 import type { Accumulator } from './core/accumulator.ts';
 import type { Bytes, Receipt, RecordParts } from './core/batch.ts';
 import { PartitionQueue } from './core/partition-queue.ts';
@@ -51,6 +52,8 @@ export interface TopicAppenderOptions {
   readonly waitForSpace: () => Promise<void>;
   /** Called after a record is appended to a batch or fails. */
   readonly onChange: () => void;
+  /** Called when the topic's metadata cannot be fetched. */
+  readonly onLookupFailed: (error: Error, startedAt: Millis) => void;
   /**
    * Called when a record from `enqueue` fails before it reaches a batch. Such a record has no promise that could report
    * the failure.
@@ -83,6 +86,8 @@ export class TopicAppender {
   #waiting: Waiting[] = [];
   #last: Waiting | undefined;
   #working: Promise<void> | undefined;
+  /** When the first waiting record began to wait for metadata or its serializer. */
+  #preparingSince: Millis = Infinity;
   readonly #now = (): Millis => this.#world.clock.monotonic();
 
   constructor(name: string, options: TopicAppenderOptions) {
@@ -104,6 +109,14 @@ export class TopicAppender {
    */
   passed(): Promise<void> | undefined {
     return this.#last === undefined ? undefined : (this.#last.passed ??= Promise.withResolvers()).promise;
+  }
+
+  /** Describes a record that has waited since `time` for metadata or its serializer. */
+  problemSince(time: Millis): string | undefined {
+    if (this.#preparingSince > time) return undefined;
+    const reason =
+      this.#topic === undefined ? "no broker has returned the topic's metadata" : 'a serializer is pending';
+    return blockedText(`Sending to ${this.#name}`, reason);
   }
 
   /** Reloads the topic's partitions from the metadata cache. */
@@ -164,9 +177,11 @@ export class TopicAppender {
         try {
           await this.#forward(next);
         } catch (error) {
+          this.#preparingSince = Infinity;
           const failure = toError(error);
           this.#fail([next], failure);
           if (this.#topic !== undefined) continue;
+          this.#options.onLookupFailed(failure, next.acceptedAt);
           // The topic lookup failed. Fail all waiting records now instead of repeating the lookup for each.
           this.#fail([...round.slice(index + 1), ...this.#waiting.splice(0)], failure);
           break;
@@ -181,12 +196,14 @@ export class TopicAppender {
   async #forward(waiting: Waiting): Promise<void> {
     const { record, receipt } = waiting;
     const { cluster, accumulator, signal } = this.#options;
+    this.#preparingSince = this.#now();
     if (this.#topic === undefined) {
       await cluster.topicMetadata(this.#name, { create: this.#options.allowAutoTopicCreation, signal });
       this.refresh();
     }
     const key = record.key instanceof Promise ? await record.key : record.key;
     const value = record.value instanceof Promise ? await record.value : record.value;
+    this.#preparingSince = Infinity;
     if (accumulator.isFullOfBatches) await this.#untilSpaceFor(waiting);
     const append = (): void => this.#append({ ...record, key, value }, record.partition, receipt, waiting.codec);
     if (waiting.context === undefined) append();

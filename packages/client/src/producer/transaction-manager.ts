@@ -17,6 +17,7 @@ import { acceptErrorCodes } from '../admin/items.ts';
 import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { hasCode, throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
+import { blockedText, type ProblemList } from '../problem-list.ts';
 import type { ProducerIdAndEpoch } from './core/batch.ts';
 import { TransactionScope } from './transaction-scope.ts';
 
@@ -49,6 +50,7 @@ export interface ConsumerGroupMetadata {
 
 export interface TransactionManagerOptions {
   readonly cluster: Cluster;
+  readonly problems: ProblemList;
   readonly transactionalId: string;
   /** The time in milliseconds after which the coordinator aborts an open transaction (transaction.timeout.ms). */
   readonly timeoutMs: Millis;
@@ -70,7 +72,10 @@ export class TransactionManager {
   readonly #cluster: Cluster;
   readonly #timeoutMs: Millis;
   readonly #coordinator: RequestTarget;
-  readonly #requestOptions: { readonly signal: AbortSignal };
+  readonly #problems: ProblemList;
+  readonly #requestOptions: { readonly signal: AbortSignal; readonly onRetry: (failure: unknown) => void };
+  /** Why a request was last retried, for the health check. */
+  #lastFailure: unknown;
   /** True if the current transaction has records or offsets, and therefore needs an EndTxn request. */
   isUsed = false;
   #identity: ProducerIdAndEpoch | undefined;
@@ -89,17 +94,31 @@ export class TransactionManager {
    */
   #scope: TransactionScope | undefined;
 
-  constructor({ cluster, transactionalId, timeoutMs, abandoned }: TransactionManagerOptions) {
+  constructor({ cluster, problems, transactionalId, timeoutMs, abandoned }: TransactionManagerOptions) {
     this.id = transactionalId;
     this.#cluster = cluster;
     this.#timeoutMs = timeoutMs;
     this.#coordinator = routeTo.transactionCoordinator(transactionalId);
-    this.#requestOptions = { signal: abandoned };
+    this.#problems = problems;
+    this.#requestOptions = { signal: abandoned, onRetry: (failure) => (this.#lastFailure = failure) };
+  }
+
+  get fenced(): KafkaError | undefined {
+    return this.#fenced;
   }
 
   /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
   begin(): Promise<ProducerIdAndEpoch> {
-    return this.#keepingAlive?.then(() => this.#confirmedIdentity()) ?? this.#confirmedIdentity();
+    const identity = this.#keepingAlive?.then(() => this.#confirmedIdentity()) ?? this.#confirmedIdentity();
+    return this.#monitor('begin', identity);
+  }
+
+  /** Reports a step to the health check while it is blocked or keeps failing. */
+  #monitor<T>(step: string, work: Promise<T>): Promise<T> {
+    const action = `The ${step} of a transaction of ${this.id}`;
+    this.#lastFailure = undefined;
+    const watched = this.#problems.during(work, () => blockedText(action, this.#lastFailure));
+    return this.#problems.track(action, watched);
   }
 
   /**
@@ -132,9 +151,10 @@ export class TransactionManager {
     if (this.#fenced !== undefined) throw this.#fenced;
     if (this.#unresolved !== undefined) await this.#endUnresolved(this.#unresolved);
     if (this.#identity !== undefined) return this.#identity;
-    const { 'transaction.version': feature } = await describeFeatures(this.#cluster, this.#requestOptions);
+    const { signal } = this.#requestOptions;
+    const { 'transaction.version': feature } = await describeFeatures(this.#cluster, { signal });
     const isOlder = (feature?.level ?? 0) < ownEpochsSince;
-    this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id, this.#requestOptions.signal) : undefined;
+    this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id, signal) : undefined;
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
     const response = await this.#cluster.request(this.#coordinator, InitProducerId, request, this.#requestOptions);
@@ -155,8 +175,12 @@ export class TransactionManager {
     this.#unresolved = identity;
     const wasClosed = this.#cluster.isClosed;
     let attempts = 1;
+    const onRetry = (failure: unknown): void => {
+      attempts++;
+      this.#lastFailure = failure;
+    };
     try {
-      await this.#end(identity, committed, { signal, onRetry: () => attempts++ });
+      await this.#monitor(outcome, this.#end(identity, committed, { signal, onRetry }));
     } catch (error) {
       if (!committed) throw error;
       if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#timedOut(error);
@@ -253,6 +277,14 @@ export class TransactionManager {
     if (offsets.length === 0) return;
     this.#requestOptions.signal.throwIfAborted();
     this.isUsed = true;
+    await this.#monitor('offset commit', this.#commitOffsets(groupId, offsets, member));
+  }
+
+  async #commitOffsets(
+    groupId: string,
+    offsets: readonly OffsetToCommit[],
+    member?: ConsumerGroupMetadata,
+  ): Promise<void> {
     const { producerId, epoch: producerEpoch } = await this.#currentIdentity();
     const byTopic = Map.groupBy(offsets, ({ topic }) => topic);
     const topics = await Promise.all(

@@ -5,10 +5,10 @@ import { jobHeaderOf, JobOutcome, maxProgressBytes, type BatchRecord, type JobRe
 import type { Cluster } from '../cluster/cluster.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';
 import { recordSourceOf, type RecordSource } from '../consumer/message.ts';
-import { ProblemList } from '../consumer/problem-list.ts';
 import { DeserializationError, RecordDecoder } from '../consumer/record-decoder.ts';
 import { isCausedByClose, KafkaError } from '../kafka-error.ts';
 import type { MessageHeaders } from '../message-headers.ts';
+import { ProblemList } from '../problem-list.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { traceMessage, type TraceScope } from '../telemetry/tracing.ts';
 import { wireDelayOf } from './core/due-time.ts';
@@ -116,7 +116,7 @@ export class JobRunner {
     this.#traceScope = { group: topic.name, tracing: cluster.tracing };
     this.#decoder = new RecordDecoder(cluster, { isWanted: (delivery) => this.#isWanted(delivery) });
     this.#timeouts = new Deadlines(cluster.world, { keepTimerUntilClose: true });
-    this.problems = new ProblemList(cluster.world);
+    this.problems = new ProblemList(cluster);
     this.problems.set('decoder', () => this.#decoder.problems);
   }
 
@@ -178,7 +178,7 @@ export class JobRunner {
     const policy = retryPolicyOf(record, this.#options.policy);
     const plan = planFailure(error, attempt, policy, cluster.world.random);
     if (plan.kind === 'postpone') return { token, outcome: JobOutcome.POSTPONE, ...wireDelayOf(plan.delay) };
-    this.problems.onFailed('The handler', error, String(record.key));
+    this.problems.onFailed('The handler', error, { record: String(record.key) });
     if (isCausedByClose(error)) {
       const text = `Job ${String(record.key)} will run again without using up an attempt: ${errorText(error)}`;
       onError(new KafkaError('CLOSED', text, { cause: error }));

@@ -25,7 +25,7 @@ interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'ret
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly create?: boolean;
   /** Called before a retry. The failed attempt may have taken effect. */
-  readonly onRetry?: () => void;
+  readonly onRetry?: (failure: unknown) => void;
 }
 
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
@@ -81,7 +81,7 @@ export class QueueLeader {
         deadline.recordFailure(error);
         // Uploading a request that keeps being rejected is not progress.
         onUploadProgress = undefined;
-        options.onRetry?.();
+        options.onRetry?.(error);
         if (isMissingQueue(error) && !hasCreated) {
           hasCreated = await deadline.until(this.#tryCreate(deadline.remainingMs));
           if (hasCreated) continue;

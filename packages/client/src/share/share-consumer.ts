@@ -5,9 +5,7 @@ import { checkInteger, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { emptyAssignment, type Assignment } from '../consumer/core/assignment.ts';
 import { Interrupted } from '../consumer/handler-calls.ts';
-import type { ConsumerHealth } from '../consumer/health.ts';
 import { bytesOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
-import { ProblemList } from '../consumer/problem-list.ts';
 import { RecordDecoder } from '../consumer/record-decoder.ts';
 import { isFeedingStream } from '../consumer/stream-feeding.ts';
 import { Subscription } from '../consumer/subscription.ts';
@@ -16,6 +14,7 @@ import { Wakeup } from '../consumer/wakeup.ts';
 import { defaultCloseTimeoutMs } from '../consumer/options.ts';
 import { isCausedByClose, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
+import { ProblemList, type Health } from '../problem-list.ts';
 import { traceMessage } from '../telemetry/tracing.ts';
 import type { PartitionLocks } from './core/partition-locks.ts';
 import { checkShareConsumerOptions, type ShareConsumerOptions, type ShareRunOptions } from './options.ts';
@@ -76,7 +75,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       isWanted: ({ lock, channel }) => this.#closing === undefined && channel.holds(lock),
       onDelayed: (deliveries) => this.#keepLocked(deliveries),
     });
-    this.#problems = new ProblemList(cluster.world);
+    this.#problems = new ProblemList(cluster);
     this.#problems.set('decoder', () => this.#decoder.problems);
     this.#log = new RateLimitedLog(cluster.world, cluster.logger);
     this.#slice = new TimeSlice(cluster.world);
@@ -146,8 +145,13 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     return this.#member?.fetcher.assignment ?? emptyAssignment;
   }
 
-  /** Reports problems that keep the consumer from making progress, for use in a health check. Sends no request. */
-  health(): ConsumerHealth {
+  /** @internal Names this part of the client in `Kafka.health`. */
+  get description(): string {
+    return `Share consumer of group ${this.#options.group}`;
+  }
+
+  /** Like `Kafka.health`, but without the client's other consumers, workers and tables. */
+  health(): Health {
     return this.#member?.health(this.#failure?.error, this.#problems.all) ?? { isHealthy: true, problems: [] };
   }
 
@@ -160,7 +164,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    * application never received keeps its delivery count. Apache Kafka counts every release as a delivery.
    */
   stop(): void {
-    void this.#beginClose();
+    void this.close();
   }
 
   /**
@@ -169,6 +173,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
    */
   async close(): Promise<void> {
     await this.#beginClose();
+    this.#onClosed();
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -260,7 +265,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
 
   #onHandlerFailed({ lock, channel }: Delivery, err: unknown): void {
     const { topic, partition } = lock.partition.id;
-    this.#problems.onFailed('The handler', err, `${topic}-${partition} ${lock.record.offset}`);
+    this.#problems.onFailed('The handler', err, { record: `${topic}-${partition} ${lock.record.offset}` });
     if (!channel.holds(lock)) return;
     if (isCausedByClose(err)) {
       // Every delivery would fail in the same way, until the broker discards the record.
@@ -343,7 +348,8 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   #fail(error: unknown): void {
     if (this.#closing !== undefined) return;
     this.#failure = { error };
-    this.stop();
+    // The client reports the failure until the application closes this consumer.
+    void this.#beginClose();
   }
 
   #beginClose(): Promise<void> {
@@ -352,7 +358,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
     let timer: Timer | undefined;
     if (this.#running.size === 0) this.#drained.resolve();
     else if (closeTimeoutMs < Infinity) timer = this.#cluster.world.timers.after(closeTimeoutMs, this.#drained.resolve);
-    this.#closing ??= this.#drained.promise.then(() => this.#leave(closingSince)).then(this.#onClosed);
+    this.#closing ??= this.#drained.promise.then(() => this.#leave(closingSince));
     this.#returnUndelivered();
     this.#changed.wake();
     return this.#closing.finally(() => timer?.cancel());

@@ -2,8 +2,8 @@
 import { RateLimitedLog, type Millis, type Timer } from '@tidelog/base';
 import { emptyAssignment, pairsOf, type Assignment } from '../consumer/core/assignment.ts';
 import { RetryBackoff } from '../cluster/core/backoff.ts';
-import { unresponsiveAfterMs } from '../consumer/health.ts';
 import { KafkaError } from '../kafka-error.ts';
+import { unresponsiveAfterMs } from '../problem-list.ts';
 import { planFetches } from './core/fetch-quotas.ts';
 import type { TopicIdPartition } from './core/partition-locks.ts';
 import { ShareChannel, type ShareChannelHost } from './share-channel.ts';

@@ -10,8 +10,9 @@ import { untilStalled } from '../cluster/close-timeout.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { ConsumerSession } from '../consumer/consumer-session.ts';
 import { assignmentOf, pairsOf, without, type Assignment } from '../consumer/core/assignment.ts';
-import { healthOf, type ConsumerHealth } from '../consumer/health.ts';
+import { healthOf } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
+import type { Health } from '../problem-list.ts';
 import { ShareFetcher, type ShareFetcherOptions } from './share-fetcher.ts';
 
 export interface ShareMemberOptions extends Omit<ShareFetcherOptions, 'memberId' | 'onFailure'> {
@@ -54,7 +55,7 @@ export class ShareMember {
     });
   }
 
-  health(failure: unknown, overdue: readonly string[]): ConsumerHealth {
+  health(failure: unknown, overdue: readonly string[]): Health {
     const { cluster, groupId: id } = this.#options;
     const session = this.#session;
     const now = cluster.world.clock.monotonic();
@@ -65,7 +66,8 @@ export class ShareMember {
       searchingSince: session === undefined ? this.#startedAt : undefined,
       missing: this.#missingTopics(),
       buffers: [],
-      overdue: [...cluster.problems, ...this.fetcher.problems(now), ...overdue],
+      overdue: [...this.fetcher.problems(now), ...overdue],
+      shared: cluster.problems.all,
     });
   }
 

@@ -47,7 +47,10 @@ test('a consumer reports a dead letter that it cannot write, and closes without 
     const consumer = kafka.consumer({ topics: ['orders'] });
     const running = consumer.run(() => Promise.reject(new Error('failed')), { deadLetter: 'failed' });
     await cluster.sleep(15_000);
-    expect(consumer.health().problems).toEqual(['Waiting to write offset 0 of orders-0 to failed']);
+    expect(consumer.health().problems).toEqual([
+      expect.stringContaining('Sending to failed has been blocked'),
+      'Waiting to write offset 0 of orders-0 to failed',
+    ]);
     await Promise.all([consumer.close(), running]);
   }, 50_000);
 });

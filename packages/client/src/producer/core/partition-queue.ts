@@ -84,6 +84,11 @@ export class PartitionQueue {
     return [...this.#inFlight, ...this.#returned, ...this.#waiting];
   }
 
+  /** The first of {@link batches}. */
+  get oldest(): Batch | undefined {
+    return this.#inFlight[0] ?? this.#returned[0] ?? this.#waiting[0];
+  }
+
   get isEmpty(): boolean {
     return this.#waiting.length + this.#inFlight.length + this.#returned.length === 0;
   }
