@@ -33,6 +33,7 @@ import {
   type Decision,
   type JobRecord,
 } from './core/queue-records.ts';
+import type { Receipts } from './core/receipts.ts';
 import { scheduleBytesOf, type Definition } from './core/schedules.ts';
 import { handleFetchJobs } from './job-delivery.ts';
 import { isJobQueue } from './queue-manager.ts';
@@ -63,6 +64,8 @@ type Handle<A extends Api> = (
 
 /** An upper bound on a job's error, stack trace and return value. */
 const maxStateBytes = 20 * 1024;
+/** Replacements are written as one batch, which may exceed the size limit of a job by this much. */
+const maxExtraBatchBytes = 1024 * 1024;
 const maxAwaitMs: Millis = 60_000;
 const maxAwaitedQueues = 5000;
 /** Covers the time that a retry is in transit, and the difference between the clocks of two leaders. */
@@ -97,7 +100,8 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => 
   context.chargeWrite();
   const jobs = parseJobs(records, { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes });
   const receiptOffset = queue.core.addReceipts.find(requestId);
-  let duplicates = receiptOffset === undefined ? addJobs(queue, jobs, requestId) : [];
+  if (receiptOffset === undefined) checkNotForgotten(queue.core.addReceipts, request, deps.world.clock.wall());
+  let duplicates = receiptOffset === undefined ? addJobs(queue, jobs, request) : [];
   const counts = deps.replicas.topicMetrics.of(name);
   counts.messagesIn += jobs.length - duplicates.length;
   counts.bytesIn += records.byteLength;
@@ -117,17 +121,30 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => 
 };
 
 /** Returns the indexes of the duplicates. */
-function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], requestId: number): number[] {
+function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], request: RequestOf<typeof AddJobs>): number[] {
   const { core } = queue;
+  const { requestId, replace, records } = request;
   for (const { key } of jobs) checkUnreserved(queue, key);
   const bytes = jobs.reduce((sum, { key }) => sum + (core.isUnfinished(key) ? 0 : indexBytesOf(key.length)), 0);
-  if (bytes > 0) queue.checkCapacity(bytes);
+  if (bytes > 0 || replace) queue.checkCapacity(bytes);
+  if (replace) checkRange('the size of the records', records.byteLength, queue.maxJobBytes + maxExtraBatchBytes);
   const add = (decision: Decision): number[] => {
     const duplicates = jobs.flatMap((job, index) => (core.add(job, decision) ? [] : index));
     core.addReceipts.write({ requestId, duplicates }, decision);
     return duplicates;
   };
-  return queue.decide(add, { confirm: true });
+  // The jobs and their receipt are one batch, so that a retry cannot undo a later replacement after a failover.
+  const replaceAll = (decision: Decision): number[] => {
+    for (const job of jobs) core.replace(job, decision);
+    core.addReceipts.write({ requestId, duplicates: [] }, decision);
+    return [];
+  };
+  return queue.decide(replace ? replaceAll : add, { confirm: true });
+}
+
+/** Rejects a retry without a receipt if the receipt of its first attempt may have been overwritten. */
+function checkNotForgotten(receipts: Receipts, { retryAgeMs }: { retryAgeMs: Millis }, wall: Millis): void {
+  if (retryAgeMs >= 0 && wall - retryAgeMs - retryMarginMs <= receipts.forgottenUpTo) throw unknownOutcome();
 }
 
 function checkUnreserved({ core }: QueuePartition, id: Buffer): void {
@@ -241,9 +258,8 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
   const { core, replica } = queue;
   const purge = request.action === QueueAction.PURGE ? await findPurged(queue, request, context) : undefined;
   const apply = (decision: Decision) => {
-    const firstAttemptAt = request.retryAgeMs < 0 ? Infinity : decision.wall - request.retryAgeMs - retryMarginMs;
     // A purge needs no receipt to be safe, because it spares new jobs.
-    if (purge === undefined && firstAttemptAt <= core.alterReceipts.forgottenUpTo) throw unknownOutcome();
+    if (purge === undefined) checkNotForgotten(core.alterReceipts, request, decision.wall);
     const canceled = request.action === QueueAction.CANCEL ? core.get(Buffer.from(ids?.[0] ?? '')) : undefined;
     const formerState = canceled === undefined ? -1 : jobStates.indexOf(canceled.state);
     const count =

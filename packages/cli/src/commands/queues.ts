@@ -21,6 +21,7 @@ interface Flags extends CommonFlags, QueueLimits, JobRetention {
   readonly all?: boolean;
   readonly none?: boolean;
   readonly id?: readonly string[];
+  readonly replace?: boolean;
   readonly at?: number;
   readonly name?: string;
   readonly value: string;
@@ -64,6 +65,7 @@ export function addQueues(program: Command): void {
     .option('--after <position>', 'continue after the previous page');
   withJobOptions(add(`add emails --value '{"to":"ada@example.com"}'`, 'add a job to an existing queue', addJob))
     .option('--id <id>', 'a custom ID; nothing is added while an unfinished job has it', (id) => [id])
+    .option('--replace', 'take the place of an unfinished job with this --id, and start after its run')
     .option('--delay-ms <ms>', 'how long the job waits before it is due', positiveNumber);
   add('get emails welcome-42', 'show a job with its value, and its result or stack trace', get).argument(
     '<id>',
@@ -186,8 +188,9 @@ const listJobs: Action = async (queue, { state, max, after, json }) => {
   if (next !== undefined && json !== true) console.error(`For the next page, add --after ${next}`);
 };
 
-const addJob: Action = async (queue, { value, id, name, priority, delayMs, json }) => {
-  const added = await queue.add(Buffer.from(value), { id: id?.[0], name, priority, delayMs });
+const addJob: Action = async (queue, { value, id, replace, name, priority, delayMs, json }) => {
+  if (replace === true && id === undefined) throw new Error('--replace requires --id');
+  const added = await queue.add(Buffer.from(value), { id: id?.[0], replace, name, priority, delayMs });
   if (json === true) return printJson(added);
   return added.isDuplicate ? `Added nothing: job ${added.id} is still unfinished.` : `Added job ${added.id}.`;
 };

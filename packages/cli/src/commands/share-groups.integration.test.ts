@@ -139,13 +139,15 @@ test('queues retain keeps completed jobs, which are listed with their duration a
   expect(await run('queues describe thumbnails')).toMatch(/COMPLETED\/MIN.*Kept completed jobs: 1 \(count limit: 5/s);
 });
 
-test('queues add adds a job once per ID', async () => {
+test('queues add adds a job once per ID, or replaces it', async () => {
   const queue = kafka.queue('invoices');
   await queue.setUp();
   const add = 'queues add invoices --id a --value [1] --name send --priority 1 --delay-ms 3600000';
   expect(await run(add)).toBe('Added job a.\n');
   expect(await json(add)).toEqual({ id: 'a', isDuplicate: true });
   expect(await queue.get('a')).toMatchObject({ value: [1], name: 'send', priority: 1, state: 'delayed' });
+  expect(await run('queues add invoices --id a --value [2] --replace')).toBe('Added job a.\n');
+  expect(await queue.get('a')).toMatchObject({ value: [2], state: 'waiting' });
 });
 
 test('queues list shows counts that cannot be read as unknown', async () => {

@@ -5,7 +5,7 @@ import type { Job, JobRetention, JobState, QueueLimits } from './options.ts';
 export interface AddedJob {
   /** The custom or generated ID. */
   readonly id: string;
-  /** True if another unfinished job has this custom ID, so nothing was added. */
+  /** True if another unfinished job has this custom ID, so nothing was added. Always false with `replace`. */
   readonly isDuplicate: boolean;
 }
 

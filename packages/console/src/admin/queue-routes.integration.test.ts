@@ -142,6 +142,7 @@ test.each(['cancel', 'reschedule', 'unschedule'])('%s fails for an unknown ID', 
 test('a duplicate job and an invalid schedule are rejected', async () => {
   for (const status of [201, 409])
     expect((await send('/queues/emails/jobs', { id: 'once', value: '1' })).status).toBe(status);
+  expect((await send('/queues/emails/jobs', { id: 'once', value: '2', replace: true })).status).toBe(201);
   for (const repeat of [{}, { cron: 'daily' }, { cron: '0 9 * * *', timeZone: 'Berlin' }, { everyMs: 1 }])
     expect((await send('/queues/emails/schedule', { id: 'a', value: '1', ...repeat })).status).toBe(400);
 });

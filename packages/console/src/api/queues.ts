@@ -60,7 +60,15 @@ const jobFields = {
   name: Type.Optional(Type.String()),
   priority: Type.Optional(Type.Integer({ minimum: 1, maximum: 5 })),
 };
-export const NewJob = Type.Object({ ...jobFields, id: Type.Optional(id), delayMs: Type.Optional(count()) }, closed);
+export const NewJob = Type.Object(
+  {
+    ...jobFields,
+    id: Type.Optional(id),
+    replace: Type.Optional(Type.Boolean({ description: 'Takes the place of an unfinished job with the ID' })),
+    delayMs: Type.Optional(count()),
+  },
+  closed,
+);
 export type NewJob = Shape<typeof NewJob>;
 export const NewSchedule = Type.Object(
   {

@@ -66,7 +66,7 @@ export const jobRunFields = {
 /** A schedule has either a cron expression or an interval. */
 export const scheduleFields = { id: string(), cron: string(), timeZone: string(), everyMs: int64() };
 
-/** Adds jobs, except those whose ID belongs to an unfinished job. A rejected request adds none. */
+/** Adds jobs, by default except those whose ID belongs to an unfinished job. A rejected request adds none. */
 export const AddJobs = api('AddJobs', {
   key: 1010,
   ...version0,
@@ -80,6 +80,10 @@ export const AddJobs = api('AddJobs', {
     records: records(),
     isRetry: boolean({ default: false }),
     previousRequestId: int64({ default: 0, tag: 0 }),
+    // Each job replaces an unfinished one with its ID. If that one is running, the new job waits for the run to end.
+    replace: boolean({ default: false, tag: 1 }),
+    // In a retry with `replace`, the time since the first attempt.
+    retryAgeMs: int32({ default: -1, tag: 2 }),
   },
   // The indexes of the records that were not added.
   response: { ...result, duplicates: array(int32()) },

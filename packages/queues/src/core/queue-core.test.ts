@@ -1,6 +1,14 @@
-import { DeliveryPolicy } from '@tidelog/broker';
+import { AcknowledgeType, DeliveryPolicy } from '@tidelog/broker';
 import { Chunks, must, SeededRandom } from '@tidelog/base';
-import { buildBatch, JobOutcome, maxSizeOfRecord, recordCursor } from '@tidelog/protocol';
+import {
+  buildBatch,
+  encodeJobHeader,
+  jobHeaderName,
+  jobHeaderOf,
+  JobOutcome,
+  maxSizeOfRecord,
+  recordCursor,
+} from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { QueueCore, type AcquiredJob, type AcquireRequest, type QueueStatus } from './queue-core.ts';
 import { Decision, type JobRecord } from './queue-records.ts';
@@ -58,6 +66,11 @@ class Scenario {
   finish(outcome: number): void {
     const { token } = must(this.fetch({ maxJobs: 1 })[0]);
     this.fetch({ maxJobs: 0, held: [token], outcomes: [{ token, outcome }] });
+  }
+
+  replace(id: string, delayMs = 0): void {
+    const headers = [{ key: Buffer.from(jobHeaderName), value: encodeJobHeader({ ...jobHeaderOf([]), delayMs }) }];
+    this.decide((decision) => this.core.replace({ ...jobOf(id), headers }, decision));
   }
 
   get logBytes(): number {
@@ -412,4 +425,71 @@ test.for([
   queue.failOver();
   queue.wait(1000);
   expect(queue.status).toMatchObject({ [state]: 0, waiting: 2 });
+});
+
+const fresh = { attempt: 1, interruptions: 0 };
+
+test.for(Object.entries(JobOutcome))('the outcome %s of a replaced run only releases its successor', ([, outcome]) => {
+  const queue = new Scenario('a');
+  queue.finish(JobOutcome.RETRY);
+  const { token } = must(queue.fetch()[0]);
+  queue.replace('a');
+  queue.replace('a', 5000);
+  queue.failOver();
+  queue.fetch({ held: [token], outcomes: [{ token, outcome, delayMs: 60_000 }] });
+  queue.failOver();
+  expect(queue.core.get(Buffer.from('a'))).toMatchObject({ ...fresh, state: 'delayed', time: 5000 });
+});
+
+test('a successor starts only after the replaced run, even on a new leader', () => {
+  const queue = new Scenario('a');
+  const held = queue.fetch().map(({ token }) => token);
+  queue.replace('a');
+  expect(queue.fetch({ workerId: 'other' })).toEqual([]);
+  queue.failOver();
+  expect([queue.fetch({ workerId: 'other' }), queue.fetch({ held })]).toEqual([[], []]);
+  queue.fetch();
+  expect(queue.core.get(Buffer.from('a'))).toMatchObject({ ...fresh, state: 'active' });
+});
+
+test.for(['before', 'after'])('a worker whose lock expired %s a replacement cannot complete the new job', (when) => {
+  const queue = new Scenario('a');
+  const { token } = must(queue.fetch()[0]);
+  if (when === 'after') queue.replace('a');
+  queue.wait(lockMs);
+  if (when === 'before') queue.replace('a');
+  queue.fetch({ maxJobs: 0, held: [token], outcomes: [{ token, outcome: JobOutcome.COMPLETE }] });
+  expect(queue.core.get(Buffer.from('a'))).toMatchObject({ ...fresh, state: 'waiting' });
+});
+
+test.for(['ACCEPT', 'RELEASE', 'REJECT', 'expiry'] as const)("a successor waits for a share consumer's %s", (end) => {
+  const queue = new Scenario('a');
+  const config = {
+    'share.record.lock.duration.ms': lockMs,
+    'share.delivery.count.limit': 5,
+    'share.retry.backoff.ms': 0,
+  };
+  const policy = new DeliveryPolicy(config as DeliveryPolicy['config'], new SeededRandom(1));
+  const rules = { memberId: 'member', policy };
+  queue.decide((decision) => queue.core.acquireAsMember(rules, { maxJobs: 1, maxBytes: Infinity }, decision));
+  queue.replace('a');
+  queue.replace('a');
+  expect(queue.fetch()).toEqual([]);
+  if (end === 'expiry') queue.wait(lockMs);
+  else {
+    const ranges = [{ firstOffset: 0, lastOffset: 0, type: AcknowledgeType[end] }];
+    expect(queue.decide((decision) => queue.core.acknowledge(rules, ranges, decision))).toBe(true);
+  }
+  expect(queue.fetch()).toMatchObject([{ ...fresh, offset: 3 }]);
+});
+
+test('large replacements, their locks and their receipt are one batch', () => {
+  const queue = new Scenario('a', 'b');
+  queue.fetch();
+  const batches = queue.decide((decision) => {
+    for (const id of 'ab') queue.core.replace({ ...jobOf(id), value: Buffer.alloc(100_000) }, decision);
+    queue.core.addReceipts.write({ requestId: 1, duplicates: [] }, decision);
+    return decision.batches;
+  });
+  expect(batches.map(({ length }) => length)).toEqual([5]);
 });

@@ -56,6 +56,8 @@ export const JobStateValue = data('JobStateValue', {
     token: int64({ default: 0 }),
     lockMs: int32({ default: 0 }),
     ...jobRunFields,
+    // True if the lock belongs to the run of a job that this one has replaced.
+    isSuccessor: boolean({ default: false, tag: 0 }),
   },
 });
 
@@ -155,7 +157,8 @@ export function parseJobs(batch: Chunks, limits: { readonly maxJobs: number; rea
 /** One decision of a queue: its time, and the records that must be appended at the log end before any others. */
 export class Decision {
   #nextOffset: number;
-  #batchBytes = Infinity;
+  #batchBytes = 0;
+  #maxBatchBytes = targetBatchBytes;
   #bytes = 0;
   readonly batches: RecordInput[][] = [];
   /** Jobs are due by the wall clock. */
@@ -174,11 +177,16 @@ export class Decision {
     return this.#bytes;
   }
 
+  /** Puts all further records into one batch, so that a failure keeps all of them or none. */
+  makeAtomic(): void {
+    this.#maxBatchBytes = Infinity;
+  }
+
   /** Adds records to one batch, so that a failure keeps all of them or none. Returns the offset of the first. */
   write(...records: RecordInput[]): number {
     let size = 0;
     for (const record of records) size += maxSizeOfRecord(record);
-    if (this.#batchBytes + size > targetBatchBytes) {
+    if (this.batches.length === 0 || this.#batchBytes + size > this.#maxBatchBytes) {
       this.batches.push([]);
       this.#batchBytes = 0;
     }

@@ -1,5 +1,6 @@
 /** The applications that add jobs to a queue and run them. */
 import { RetryLater, UnrecoverableError, type Job, type Queue, type Transaction } from '@tidelog/client';
+import { must } from '@tidelog/base';
 import type { Application } from '../workload/application.ts';
 import { SimulatedCrash } from '../workload/slot.ts';
 import type { JobHistory, SimJob } from './oracle/job-history.ts';
@@ -9,6 +10,7 @@ import {
   longestDelayMs,
   queueName,
   reminderDelayMs,
+  replacedPrefix,
   scheduleId,
 } from './share-settings.ts';
 import { inTransaction, type LoadOptions } from './tasks.ts';
@@ -22,6 +24,8 @@ const behaviors: readonly (readonly [SimJob['behavior'], number])[] = [
   ['postpones', 0.05],
   ['flaky', 0.1],
 ];
+
+const replacedBehaviors = ['slow', 'succeeds', 'flaky', 'unrecoverable'] as const;
 
 export function queueOf({ kafka }: Application, replicationFactor?: number): Queue<SimJob> {
   const backoff = { baseMs: 300, maxMs: 2000 };
@@ -46,6 +50,7 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
     if (draw < 0.3) await inTransaction(producer, draw < 0.1, add);
     else await add(undefined, '');
     if (draw >= 0.1) history.onAdded(job);
+    if (count % 3 === 1) await replaceJob(application, `${replacedPrefix}${job.name}`, history);
     if (count % 3 > 0) continue;
     const reminder = { ...job, name: `reminder ${job.name}`, delayMs: reminderDelayMs };
     const remind = () => queue.add(reminder, { id: reminder.name, delayMs: reminderDelayMs });
@@ -54,6 +59,22 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
     history.onAddedAgain(reminder, await remind());
     if (random.next() < 0.5) history.onAdded(reminder);
     else history.onCanceled(reminder, { wasFound: (await queue.cancel(reminder.name)) !== undefined });
+  }
+}
+
+/** Adds three versions of one job. A version is often running when the next one arrives. */
+async function replaceJob(application: Application, id: string, history: JobHistory): Promise<void> {
+  const { random } = application;
+  let previous: SimJob | undefined;
+  for (const version of [1, 2, 3]) {
+    const behavior = must(replacedBehaviors[random.below(replacedBehaviors.length)]);
+    const delayMs = random.next() < 0.3 ? random.below(2 * lockDurationMs) : 0;
+    const job = { name: `${id} version ${version}`, behavior, delayMs, addedAt: Math.floor(application.now) - 1 };
+    if (previous !== undefined) history.onReplacing(previous);
+    await queueOf(application).add(job, { id, replace: true, delayMs, priority: 1 });
+    history.onAdded(job);
+    previous = job;
+    await application.sleep(300 * random.next());
   }
 }
 

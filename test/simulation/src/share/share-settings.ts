@@ -11,6 +11,8 @@ export const queueName = 'mail';
 export const scheduleId = 'periodic';
 /** Longer than any run and any clock error. */
 export const reminderDelayMs: Millis = 1e13;
+/** Starts the IDs of the jobs that are replaced. */
+export const replacedPrefix = 'latest ';
 export const jobAttempts = 3;
 
 export const lockDurationMs: Millis = 3000;

@@ -16,6 +16,7 @@ import { entryOf } from './oracle/entry-of.ts';
 import { checkTasks } from './oracle/finished-tasks.ts';
 import { JobHistory } from './oracle/job-history.ts';
 import { LockWatch } from './oracle/lock-watch.ts';
+import { ReplacedRuns } from './oracle/replaced-runs.ts';
 import { ShareExchanges } from './oracle/share-exchange.ts';
 import { UndeliveredRecords } from './oracle/undelivered-records.ts';
 import { watchWorkerLocks } from './oracle/worker-locks.ts';
@@ -43,6 +44,7 @@ export class ShareWorkload {
   readonly #deliveries: DeliveryHistory;
   readonly #jobs: JobHistory;
   readonly #locks: LockWatch;
+  readonly #replaced: ReplacedRuns;
   readonly #operator: Application;
   readonly #producers: Slot[];
   readonly #slots: Slot[];
@@ -62,6 +64,7 @@ export class ShareWorkload {
     this.#random = random;
     this.#deliveries = new DeliveryHistory(cluster);
     this.#jobs = new JobHistory(cluster);
+    this.#replaced = new ReplacedRuns(cluster);
     this.#operator = new Application({
       cluster,
       random: random.fork(),
@@ -223,7 +226,9 @@ export class ShareWorkload {
   }
 
   #work(application: Application): Promise<void> {
-    application.requestListener = watchWorkerLocks(this.#cluster, (nodeId) => this.#jobs.onFetch(nodeId));
+    application.requestListener = watchWorkerLocks(this.#cluster, this.#replaced, (nodeId) =>
+      this.#jobs.onFetch(nodeId),
+    );
     return runJobs(application, this.#jobs);
   }
 

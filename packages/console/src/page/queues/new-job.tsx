@@ -7,13 +7,17 @@ import { changeOf } from './jobs.tsx';
 export function NewJob({ queue }: { queue: string }): JSX.Element {
   const change = (field: Fields): Change => {
     const body = { ...jobOf(field), id: field('id') || undefined, delayMs: Number(field('delayMs')) || undefined };
-    return changeOf(queue, 'jobs', body, ['add', ...flagsOf(body)]);
+    const replace = body.id !== undefined && field('replace') !== '';
+    return changeOf(queue, 'jobs', { ...body, replace }, ['add', ...flagsOf(body), replace ? '--replace' : '']);
   };
   return (
     <ActionDialog kind="primary" label="New job" submitLabel="Add job" change={change}>
       <JobFields />
       <label class="field">
         Custom ID (optional) <input class="mono" name="id" autocomplete="off" />
+      </label>
+      <label class="switch">
+        <input type="checkbox" name="replace" /> Replace an unfinished job with this ID
       </label>
       <label class="field">
         Delay in milliseconds (optional) <input type="number" min="0" name="delayMs" />

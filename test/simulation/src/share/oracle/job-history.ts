@@ -1,7 +1,8 @@
 /**
  * Checks a queue from the application's point of view: no job runs early or more often than its attempts allow, and
  * every job that was added is eventually completed or listed as dead. A reminder, which never becomes due, stays until
- * it is canceled. An unfinished ID and an occurrence of a schedule each have one job.
+ * it is canceled. An unfinished ID and an occurrence of a schedule each have one job. Only the latest version of a
+ * replaced job must finish.
  */
 import type { Job } from '@tidelog/client';
 import type { Millis } from '@tidelog/base';
@@ -35,6 +36,10 @@ export class JobHistory {
 
   onAdded({ name }: SimJob): void {
     if (!this.#completed.has(name)) this.#unfinished.add(name);
+  }
+
+  onReplacing({ name }: SimJob): void {
+    this.#unfinished.delete(name);
   }
 
   onAddedAgain({ name }: SimJob, { isDuplicate }: { readonly isDuplicate: boolean }): void {

@@ -1,0 +1,49 @@
+/** Checks that two versions of a replaced job are never locked at the same time, as the workers see it. */
+import type { Millis } from '@tidelog/base';
+import { recordsOf, type FetchJobs, type RequestOf, type ResponseOf } from '@tidelog/protocol';
+import type { SimCluster } from '../../cluster/sim-cluster.ts';
+import { Violation } from '../../violation.ts';
+import { replacedPrefix } from '../share-settings.ts';
+
+interface Run {
+  readonly workerId: string;
+  readonly token: number;
+  /** No leader may let the lock expire before this time. */
+  lockedUntil: Millis;
+}
+
+export class ReplacedRuns {
+  readonly #cluster: SimCluster;
+  /** By job ID. */
+  readonly #runs = new Map<string, Run>();
+
+  constructor(cluster: SimCluster) {
+    this.#cluster = cluster;
+  }
+
+  /** A run has ended once its worker reports an outcome, or omits the job. */
+  onSent({ workerId, nextToken, held, outcomes }: RequestOf<typeof FetchJobs>): void {
+    for (const [id, run] of this.#runs) {
+      if (run.workerId !== workerId || run.token >= nextToken) continue;
+      if (!held.includes(run.token) || outcomes.some(({ token }) => token === run.token)) this.#runs.delete(id);
+    }
+  }
+
+  onConfirmed(request: RequestOf<typeof FetchJobs>, response: ResponseOf<typeof FetchJobs>, lockedUntil: Millis): void {
+    const { workerId, held } = request;
+    const { now } = this.#cluster.scheduler;
+    for (const run of this.#runs.values()) {
+      const isRenewed = run.workerId === workerId && held.includes(run.token) && !response.lost.includes(run.token);
+      if (isRenewed) run.lockedUntil = lockedUntil;
+    }
+    // The locks of a late response may have expired.
+    if (response.records === null || lockedUntil <= now) return;
+    const ids = Array.from(recordsOf(response.records), ({ key }) => String(key));
+    for (const [index, { token }] of response.jobs.entries()) {
+      const id = ids[index] ?? '';
+      if (!id.startsWith(replacedPrefix)) continue;
+      if ((this.#runs.get(id)?.lockedUntil ?? now) > now) this.#cluster.fail(new Violation('runs overlap', id));
+      this.#runs.set(id, { workerId, token, lockedUntil });
+    }
+  }
+}
