@@ -16,22 +16,27 @@ function isInvalidData(error: unknown): boolean {
   return error instanceof DatabaseError && /^2[23]/.test(error.code ?? '');
 }
 
-export function startBilling(kafka: Kafka, pool: Pool) {
+export function startBilling(kafka: Kafka, pool: Pool): Promise<void> {
   const consumer = kafka.consumer({ group: 'billing', topics: [orders, replays] });
-  const running = consumer.run((message) => bill(pool, message), {
+  return consumer.run((message) => bill(pool, message), {
     concurrency: 4,
     attempts: Infinity,
     retryIf: (error) => !isInvalidData(error),
     deadLetter,
   });
-  return { consumer, running };
 }
 
 export async function replayDeadLetters(kafka: Kafka): Promise<void> {
   await using producer = kafka.producer();
-  await using consumer = kafka.consumer({ group: 'billing-replay', topics: [deadLetter], stopAtEnd: true });
-  await consumer.run(async ({ key, value, headers }) => {
-    const original = [...headers].filter(([name]) => !name.startsWith('dead-letter-'));
-    await producer.send(replays.name, { key, value, headers: original });
-  });
+  await using consumer = kafka.consumer({ topics: [deadLetter], stopAtEnd: true });
+  const resentUpTo: Record<number, number> = {};
+  try {
+    for await (const { key, value, headers, partition, offset } of consumer) {
+      const original = [...headers].filter(([name]) => !name.startsWith('dead-letter-'));
+      await producer.send(replays.name, { key, value, headers: original });
+      resentUpTo[partition] = offset + 1;
+    }
+  } finally {
+    await kafka.admin.deleteRecords({ [deadLetter]: resentUpTo });
+  }
 }

@@ -40,6 +40,10 @@ export async function publishOutbox(pool: Pool, producer: Producer, signal: Abor
 }
 
 export async function outboxProblems(pool: Pool): Promise<string[]> {
-  const { rowCount } = await pool.query("SELECT FROM outbox WHERE created_at < now() - interval '1 minute' LIMIT 1");
-  return rowCount === 0 ? [] : ['The outbox has events that are older than a minute'];
+  try {
+    const { rowCount } = await pool.query("SELECT FROM outbox WHERE created_at < now() - interval '1 minute' LIMIT 1");
+    return rowCount === 0 ? [] : ['The outbox has events that are older than a minute'];
+  } catch (error) {
+    return [`Cannot query the outbox: ${String(error)}`];
+  }
 }

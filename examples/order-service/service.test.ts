@@ -9,7 +9,7 @@ import { Client } from 'pg';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { replayDeadLetters } from './billing.ts';
 import { startService } from './service.ts';
-import { deadLetter } from './topics.ts';
+import { createTopics, deadLetter, replays } from './topics.ts';
 
 const patiently = { timeout: 100_000 };
 let cluster: TestCluster;
@@ -45,9 +45,9 @@ async function invoices(): Promise<string[]> {
   return rows.map((row) => row.order_id);
 }
 
-test('accepts an order while the broker is down, and bills it afterward', async () => {
-  await using service = await startService(cluster.bootstrap, 0);
+test('starts and accepts an order while the broker is down, and bills it afterward', async () => {
   cluster.kill(1);
+  await using service = await startService(cluster.bootstrap, 0);
   await order(service.url, 'o-1');
   await cluster.restart(1);
   await expect.poll(invoices, patiently).toEqual(['o-1']);
@@ -79,6 +79,28 @@ test('replays a dead letter only to the group that failed', async () => {
   await replayDeadLetters(kafka);
   await expect.poll(invoices, patiently).toEqual(['o-1']);
   expect(await cluster.records('orders')).toHaveLength(1);
+});
+
+test('a replay resends each dead letter once, even after a failure or a week later', async () => {
+  await using kafka = new Kafka(cluster.bootstrap);
+  await createTopics(kafka);
+  await replayDeadLetters(kafka);
+  await kafka.admin.alterConfig({ topic: replays.name }, { 'max.message.bytes': 500, 'retention.ms': -1 });
+  await cluster.produce(deadLetter, [{ value: 'first' }, { value: 'large'.repeat(200) }, { value: 'last' }]);
+  await expect(replayDeadLetters(kafka)).rejects.toMatchObject({ code: 'MESSAGE_TOO_LARGE' });
+  expect(await cluster.records(deadLetter)).toHaveLength(2);
+  await kafka.admin.alterConfig({ topic: replays.name }, { 'max.message.bytes': 5000 });
+  await expect.poll(() => replayDeadLetters(kafka), patiently).toBeUndefined();
+  await cluster.clock.advance({ days: 8 });
+  await replayDeadLetters(kafka);
+  expect(await cluster.records(replays.name)).toHaveLength(3);
+});
+
+test('reports a failed query of the outbox as a problem', async () => {
+  await using service = await startService(cluster.bootstrap, 0);
+  await database.query('ALTER TABLE outbox RENAME TO unavailable');
+  const response = await fetch(`${service.url}/health`);
+  expect([response.status, await response.text()]).toEqual([503, expect.stringContaining('Cannot query the outbox')]);
 });
 
 test('reports a database failure, and dead-letters nothing because of it', async () => {

@@ -15,7 +15,6 @@ export async function startService(brokers: string, port: number) {
   // Without these listeners, a lost database connection would crash the process.
   const onLost = (err: Error): void => app.log.warn({ err }, 'lost a database connection');
   pool.on('error', onLost).on('connect', (connection) => connection.on('error', onLost));
-  await createTopics(kafka);
 
   app.post('/orders', async (request, reply) => {
     const order = orderSchema.safeParse(request.body);
@@ -25,22 +24,28 @@ export async function startService(brokers: string, port: number) {
   });
 
   app.get('/health', async (_, reply) => {
-    const problems = [...billing.consumer.health().problems, ...(await outboxProblems(pool))];
+    const problems = [...kafka.health().problems, ...(await outboxProblems(pool))];
     return await reply.code(problems.length === 0 ? 200 : 503).send({ problems });
   });
 
   // Fastify's default, localhost, is unreachable from outside a container.
   const url = await app.listen({ host: '0.0.0.0', port });
   const stopping = new AbortController();
-  const billing = startBilling(kafka, pool);
+  const running = startBilling(kafka, pool);
   const relaying = relay();
 
   async function relay(): Promise<void> {
+    const { signal } = stopping;
     const producer = kafka.producer();
-    while (!stopping.signal.aborted) {
-      await publishOutbox(pool, producer, stopping.signal).catch((err: unknown) => {
-        if (!stopping.signal.aborted) app.log.warn({ err }, 'cannot publish the outbox; retrying');
-      });
+    let hasTopics = false;
+    while (!signal.aborted) {
+      try {
+        if (!hasTopics) await createTopics(kafka, signal);
+        hasTopics = true;
+        await publishOutbox(pool, producer, signal);
+      } catch (err) {
+        if (!signal.aborted) app.log.warn({ err }, 'cannot publish the outbox; retrying');
+      }
       await sleep(200);
     }
   }
@@ -51,5 +56,5 @@ export async function startService(brokers: string, port: number) {
     await pool.end();
   }
 
-  return { url, running: billing.running, [Symbol.asyncDispose]: close };
+  return { url, running, [Symbol.asyncDispose]: close };
 }

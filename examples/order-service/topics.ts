@@ -5,11 +5,11 @@ export const orders = topic('orders', { key: string, value: orderSchema });
 export const replays = topic('orders.billing.replay', { key: string, value: orderSchema });
 export const deadLetter = 'orders.billing.failed';
 
-export async function createTopics(kafka: Kafka): Promise<void> {
+export async function createTopics(kafka: Kafka, signal?: AbortSignal): Promise<void> {
   const topics = {
     [orders.name]: { partitions: 3 },
     [replays.name]: { partitions: 1 },
     [deadLetter]: { partitions: 1, config: { 'retention.ms': 30 * 86_400_000 } },
   };
-  await kafka.admin.createTopics(topics, { ifNotExists: true });
+  await kafka.admin.createTopics(topics, { ifNotExists: true, signal });
 }
