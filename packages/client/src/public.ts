@@ -114,6 +114,7 @@ export type {
   JobRetention,
   JobState,
   ListJobsOptions,
+  ListSchedulesOptions,
   NewJob,
   PurgeOptions,
   QueueLimitChanges,
@@ -123,7 +124,7 @@ export type {
   ScheduleOptions,
   WorkerOptions,
 } from './queue/options.ts';
-export type { AddedJob, JobPage, JobSchedule, QueueDescription, StoredJob } from './queue/results.ts';
+export type { AddedJob, JobPage, JobSchedule, QueueDescription, SchedulePage, StoredJob } from './queue/results.ts';
 export type { Delay } from './queue/core/due-time.ts';
 export type { ExponentialBackoff, JobBackoff } from './queue/core/retry-policy.ts';
 export { RetryLater, UnrecoverableError } from './queue/core/job-errors.ts';

@@ -13,6 +13,7 @@ import {
   jobStates,
   ListJobs,
   ListQueues,
+  ListSchedules,
   maxJobsPerRequest,
   ProtocolError,
   QueueAction,
@@ -77,13 +78,15 @@ export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
     const respond: Handle<A> = (_, request, context) =>
       handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(error) }));
     // A connection gets one scan of an index at a time.
-    return bind(handler(api, [0, 0], respond, { pipelined: api.key !== ListJobs.key }), deps);
+    const isScan = api.key === ListJobs.key || api.key === ListSchedules.key;
+    return bind(handler(api, [0, 0], respond, { pipelined: !isScan }), deps);
   };
   return [
     route(AddJobs, handleAddJobs, { duplicates: [] }),
     route(FetchJobs, handleFetchJobs, { lost: [], jobs: [] }),
     route(AwaitJobs, handleAwaitJobs, { queues: [] }),
     route(ListJobs, handleListJobs, { jobs: [] }),
+    route(ListSchedules, handleListSchedules, { schedules: [] }),
     route(ListQueues, handleListQueues, { queues: [] }),
     route(DescribeQueue, handleDescribeQueue, {}),
     route(AlterQueue, handleAlterQueue, {}),
@@ -208,6 +211,14 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
   return { jobs, records, hasMore: page.length < found.length, isUncommitted };
 };
 
+const handleListSchedules: Handle<typeof ListSchedules> = async (deps, request, context) => {
+  const queue = await open(deps, context, request.queue, 'DESCRIBE');
+  const limit = Math.max(1, Math.min(request.limit, maxJobsPerRequest));
+  const found = await context.inSteps(queue.core.schedules.list(limit + 1, request.after));
+  await queue.committed();
+  return { schedules: found.slice(0, limit), hasMore: found.length > limit };
+};
+
 const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }, authorizer }, _, context) => {
   function* list(): Steps<string[]> {
     const names: string[] = [];
@@ -231,7 +242,7 @@ const handleDescribeQueue: Handle<typeof DescribeQueue> = async (deps, request, 
     failedPerMinute: core.runs.failed.perMinute(clock.monotonic()),
     limits: core.settings,
     retention: core.retention.bounds,
-    schedules: core.schedules.list(),
+    schedules: core.schedules.size,
   };
   await queue.committed();
   return { status };

@@ -58,7 +58,7 @@ export function addQueues(program: Command): void {
   };
   const state = (states: readonly string[]): Option =>
     new Option('--state <state>', 'the state of the jobs').choices(states);
-  add('describe emails', "show a queue's counts, limits, retention and schedules", describe);
+  add('describe emails', "show a queue's counts, limits and retention", describe);
   add('jobs emails --state dead', 'list jobs by due time, or dead and completed jobs newest first', listJobs)
     .addOption(state(jobStates).default('waiting'))
     .option('-n, --max <n>', 'list at most this many jobs, up to 500', positiveNumber, 100)
@@ -97,6 +97,9 @@ export function addQueues(program: Command): void {
     .option('--cron <expression>', 'a cron expression, such as "0 9 * * MON"')
     .option('--time-zone <zone>', 'the IANA time zone of --cron (default: UTC)')
     .option('--every-ms <ms>', 'an interval instead of --cron', positiveNumber);
+  add('schedules emails', 'list schedules by ID', listSchedules)
+    .option('-n, --max <n>', 'list at most this many schedules, up to 500', positiveNumber, 100)
+    .option('--after <id>', 'continue after the previous page');
   add('unschedule emails ping', 'remove a schedule', unschedule).argument('<id>', 'schedule ID');
   add('purge emails --state dead', 'remove all jobs in a state', purge).addOption(
     state(['waiting', 'delayed', ...finishedJobStates]).makeOptionMandatory(),
@@ -160,7 +163,7 @@ const describe: Action = async (queue, flags) => {
   const summary = { name: queue.name, status: await queue.describe() };
   if (flags.json === true) return printJson(summary);
   printQueues([summary]);
-  const { limits, schedules = [] } = summary.status ?? {};
+  const { limits, schedules = 0 } = summary.status ?? {};
   const rate = limits?.rate && `${limits.rate.max} per ${limits.rate.perMs} ms`;
   printLines(['', `Concurrency limit: ${limits?.concurrency ?? 'none'}`, `Rate limit: ${rate ?? 'none'}`]);
   for (const state of finishedJobStates) {
@@ -168,9 +171,14 @@ const describe: Action = async (queue, flags) => {
     const age = ageMs === undefined ? 'none' : `${ageMs} ms`;
     console.log(`Kept ${state} jobs: ${summary.status?.[state] ?? 0} (count limit: ${count}, age limit: ${age})`);
   }
-  console.log('');
-  if (schedules.length === 0) return printNone('The queue has no schedules.');
-  return printTable(schedules, [
+  return console.log(`Schedules: ${schedules}`);
+};
+
+const listSchedules: Action = async (queue, { max, after, json }) => {
+  const { schedules, next } = await queue.listSchedules({ limit: max, after });
+  if (json === true) return printJson({ schedules, next: next ?? null });
+  if (schedules.length === 0) return printNone(`Queue ${queue.name} has no schedules.`);
+  printTable(schedules, [
     { title: 'SCHEDULE', value: ({ id }) => id },
     {
       title: 'REPEATS',
@@ -178,6 +186,7 @@ const describe: Action = async (queue, flags) => {
     },
     { title: 'NEXT', value: ({ nextAt }) => timeText(nextAt) },
   ]);
+  if (next !== undefined) console.error(`For the next page, add --after ${next}`);
 };
 
 const listJobs: Action = async (queue, { state, max, after, json }) => {

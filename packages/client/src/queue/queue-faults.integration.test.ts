@@ -127,6 +127,26 @@ test.concurrent('a full queue rejects new jobs, but retries its own and leaves s
   expect(await completed.promise).toMatchObject({ value: 'flaky', attempt: 2 });
 });
 
+test.concurrent('only the memory budget limits the schedules, which are listed in pages', async () => {
+  await using cluster = await createCluster({ settings: { 'max.state.bytes': 'job_queues:10000000' } });
+  await using kafka = connect(cluster);
+  const queue = kafka.queue('jobs');
+  const ids = range(1300).map((index) => `customer-${index}`);
+  const outcomes = await Promise.allSettled(ids.map((id) => queue.schedule(id, 1, { everyMs: dayMs })));
+  const stored = ids.filter((_, index) => outcomes[index]?.status === 'fulfilled');
+  expect(stored.length).toBeGreaterThan(1100);
+  expect(outcomes.find(({ status }) => status === 'rejected')).toMatchObject({ reason: { code: 'POLICY_VIOLATION' } });
+  expect(await queue.describe()).toMatchObject({ schedules: stored.length });
+  const listed: string[] = [];
+  let after: string | undefined;
+  do {
+    const { schedules, next } = await queue.listSchedules({ after });
+    listed.push(...schedules.map(({ id }) => id));
+    after = next;
+  } while (after !== undefined);
+  expect(listed).toEqual(stored.toSorted());
+});
+
 test.concurrent('finished jobs leave the disk while an earlier job waits for a year', async () => {
   await using cluster = await createCluster();
   await using kafka = connect(cluster);
@@ -168,7 +188,7 @@ test.concurrent('corrupted copies of real requests get responses, and leave a qu
   await using cluster = await createCluster();
   const samples: [Api, Buffer][] = [];
   const onSent = ({ api, request }: RequestEvent): void => {
-    if (/Job|Queue/.test(api.name) && api !== AwaitJobs)
+    if (/Job|Queue|Schedule/.test(api.name) && api !== AwaitJobs)
       samples.push([api, api.request.encode(request, api.versions.max).toBuffer()]);
   };
   const recorder = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger, requestListener: { onSent } });
@@ -180,7 +200,13 @@ test.concurrent('corrupted copies of real requests get responses, and leave a qu
   await queue.schedule('interval', 'i', { everyMs: dayMs });
   queue.work(() => Promise.reject('no'));
   await cluster.waitForGroup('jobs');
-  await Promise.all([queue.list({ state: 'dead' }), queue.redrive(), queue.purge(), queue.cancel('a')]);
+  await Promise.all([
+    queue.list({ state: 'dead' }),
+    queue.listSchedules(),
+    queue.redrive(),
+    queue.purge(),
+    queue.cancel('a'),
+  ]);
   await recorder.close();
 
   await using kafka = connect(cluster);

@@ -726,7 +726,7 @@ test('a retry of a removal spares what was added after its first attempt', async
     () => queue.resume(),
     () => same.pause(),
   );
-  expect(await same.describe()).toMatchObject({ isPaused: true, schedules: [{ id: 's' }] });
+  expect(await same.describe()).toMatchObject({ isPaused: true, schedules: 1 });
   skipped = 1;
   await retried(
     'AlterQueue',

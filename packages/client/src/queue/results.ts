@@ -61,6 +61,14 @@ export interface JobSchedule {
   readonly nextAt: number | undefined;
 }
 
+/** The result of `Queue.listSchedules`. */
+export interface SchedulePage {
+  /** The schedules, ordered by ID. */
+  readonly schedules: JobSchedule[];
+  /** The `after` option for the next page, or undefined on the last page. */
+  readonly next: string | undefined;
+}
+
 /** The result of `Queue.describe`, including the number of jobs in each state. */
 export interface QueueDescription extends Readonly<Record<JobState, number>> {
   /** The jobs that have completed in the last minute, whether or not they are kept. A new leader starts at 0. */
@@ -77,6 +85,6 @@ export interface QueueDescription extends Readonly<Record<JobState, number>> {
   readonly limits: QueueLimits;
   /** The bounds on finished jobs. See `Queue.setRetention`. */
   readonly retention: Readonly<Record<'completed' | 'dead', JobRetention>>;
-  /** The schedules, ordered by ID. */
-  readonly schedules: readonly JobSchedule[];
+  /** The number of schedules. See `Queue.listSchedules`. */
+  readonly schedules: number;
 }

@@ -146,3 +146,9 @@ test('a duplicate job and an invalid schedule are rejected', async () => {
   for (const repeat of [{}, { cron: 'daily' }, { cron: '0 9 * * *', timeZone: 'Berlin' }, { everyMs: 1 }])
     expect((await send('/queues/emails/schedule', { id: 'a', value: '1', ...repeat })).status).toBe(400);
 });
+
+test('schedules are listed in pages', async () => {
+  for (const id of ['z1', 'z2', 'z3']) await send('/queues/emails/schedule', { id, value: '1', cron: '0 9 29 2 *' });
+  const page = await read('/queues/emails/schedules?limit=1&after=z1');
+  expect(page).toMatchObject({ schedules: [{ id: 'z2', cron: '0 9 29 2 *' }], next: 'z2' });
+});

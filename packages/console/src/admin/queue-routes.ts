@@ -16,6 +16,8 @@ import {
   Redrive,
   Reschedule,
   Retain,
+  SchedulePage,
+  ScheduleQuery,
   type JobView,
 } from '../api/queues.ts';
 import { payloadOf } from '../records/record-view.ts';
@@ -46,7 +48,7 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
   app.get<OfQueue>(
     '/queues/:queue',
     describe({
-      summary: "Get a queue's counts, limits and schedules",
+      summary: "Get a queue's counts, limits and retention",
       needs: 'DESCRIBE TOPIC',
       response: QueueSummary,
     }),
@@ -65,6 +67,19 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
         const { jobs, next } = await queue.list({ state, limit, after, signal });
         return { jobs: jobs.map((job) => jobView(job, previewBytes)), next };
       });
+    },
+  );
+  app.get<OfQueue & { Querystring: ScheduleQuery }>(
+    '/queues/:queue/schedules',
+    describe({
+      summary: 'List the schedules of a queue',
+      needs: 'DESCRIBE TOPIC',
+      query: ScheduleQuery,
+      response: SchedulePage,
+    }),
+    async ({ params, query: { limit, after } }, reply) => {
+      const queue = await existingQueue(kafka, params.queue);
+      return await limited(reply, (signal) => queue.listSchedules({ limit, after, signal }));
     },
   );
   addCreationRoutes(app, context);

@@ -45,6 +45,24 @@ export const JobPage = Type.Object({
 });
 export type JobPage = Shape<typeof JobPage>;
 
+export const ScheduleQuery = Type.Pick(JobQuery, ['limit', 'after']);
+export type ScheduleQuery = Shape<typeof ScheduleQuery>;
+
+export const SchedulePage = Type.Object({
+  schedules: Type.Array(
+    Type.Object({
+      id: Type.String(),
+      cron: Type.Optional(Type.String()),
+      timeZone: Type.Optional(Type.String()),
+      everyMs: Type.Optional(count()),
+      nextAt: Type.Optional(time('The next occurrence')),
+    }),
+    { description: 'Ordered by ID' },
+  ),
+  next: JobPage.properties.next,
+});
+export type SchedulePage = Shape<typeof SchedulePage>;
+
 export const Redrive = Type.Object(
   {
     max: Type.Optional(

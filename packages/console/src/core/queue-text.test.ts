@@ -3,7 +3,7 @@ import { queueState, verdictOnQueues } from './queue-text.ts';
 
 const counts = { waiting: 0, active: 0, delayed: 0, dead: 0, completed: 0, workers: 2 };
 const finished = { completedPerMinute: 0, failedPerMinute: 0, retention: { completed: {}, dead: {} } };
-const status = { ...counts, ...finished, oldestDueAgeMs: 0, isPaused: false, limits: {}, schedules: [] };
+const status = { ...counts, ...finished, oldestDueAgeMs: 0, isPaused: false, limits: {}, schedules: 0 };
 const idle = { name: 'emails', status };
 
 test.each([

@@ -1,6 +1,6 @@
 /** Schemas of the job queue views. */
 import { Type } from 'typebox';
-import { count, time, type Shape } from './shape.ts';
+import { count, type Shape } from './shape.ts';
 
 const positive = Type.Integer({ minimum: 1, maximum: 0x7fff_ffff });
 
@@ -31,15 +31,7 @@ const QueueStatus = Type.Object(
     isPaused: Type.Boolean(),
     limits: QueueLimitsView,
     retention: Type.Object({ completed: RetentionView, dead: RetentionView }),
-    schedules: Type.Array(
-      Type.Object({
-        id: Type.String(),
-        cron: Type.Optional(Type.String()),
-        timeZone: Type.Optional(Type.String()),
-        everyMs: Type.Optional(count()),
-        nextAt: Type.Optional(time('The next occurrence')),
-      }),
-    ),
+    schedules: count(),
   },
   { description: "Absent if the queue's leader is unavailable or loading" },
 );

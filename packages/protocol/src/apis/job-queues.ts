@@ -174,6 +174,20 @@ export const ListJobs = api('ListJobs', {
   },
 });
 
+/** Returns a page of a queue's schedules, ordered by ID. */
+export const ListSchedules = api('ListSchedules', {
+  key: 1021,
+  ...version0,
+  // `after` is the ID of the previous page's last schedule.
+  request: { queue: string(), limit: int32({ default: 1 }), after: string({ default: '' }) },
+  response: {
+    ...result,
+    // `nextAt` is -1 if the schedule has no further occurrence.
+    schedules: array({ ...scheduleFields, nextAt: int64() }),
+    hasMore: boolean({ default: false }),
+  },
+});
+
 /** Returns the names of the queues that the client may describe. Any broker can respond. */
 export const ListQueues = api('ListQueues', {
   key: 1013,
@@ -203,8 +217,7 @@ export const DescribeQueue = api('DescribeQueue', {
         isPaused: boolean(),
         limits: struct(queueLimitFields),
         retention: struct({ completed: struct(retentionFields), dead: struct(retentionFields) }),
-        // `nextAt` is -1 if the schedule has no further occurrence.
-        schedules: array({ ...scheduleFields, nextAt: int64() }),
+        schedules: int32(),
       },
       { nullable: true, default: null },
     ),
@@ -251,4 +264,13 @@ export const AlterQueue = api('AlterQueue', {
   },
 });
 
-export const jobQueueApis = [AddJobs, FetchJobs, AwaitJobs, ListJobs, ListQueues, DescribeQueue, AlterQueue] as const;
+export const jobQueueApis = [
+  AddJobs,
+  FetchJobs,
+  AwaitJobs,
+  ListJobs,
+  ListSchedules,
+  ListQueues,
+  DescribeQueue,
+  AlterQueue,
+] as const;

@@ -34,7 +34,7 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
   await queue.cancel('canceled');
   await queue.pause();
   await eventually(() => cluster.partition('jobs')?.remote?.endOffset).toBeGreaterThan(0);
-  const { schedules } = must(await queue.describe());
+  const { schedules } = await queue.listSchedules();
   const transaction = kafka.producer({ transactionalId: 'open' }).transaction(async (transaction) => {
     await queue.add('uncommitted', { transaction });
     await cluster.backedUp();
@@ -45,8 +45,9 @@ test('a restored cluster and a restored topic have the whole state of a queue', 
   const check = async (client: Kafka, name: string): Promise<void> => {
     await eventually(() => client.listQueues()).toContain(name);
     const restored = client.queue<string>(name);
-    const state = { isPaused: true, limits: { concurrency: 7 }, schedules, delayed: 1, dead: 1 };
+    const state = { isPaused: true, limits: { concurrency: 7 }, schedules: 1, delayed: 1, dead: 1 };
     expect(await restored.describe()).toMatchObject(state);
+    expect(await restored.listSchedules()).toMatchObject({ schedules });
     expect(await restored.get('dead')).toMatchObject({ value: 'dead', error: 'no' });
     const added = await restored.addBulk(['waiting', 'new'].map((value) => ({ value, id: value })));
     expect(added).toMatchObject([{ isDuplicate: true }, { isDuplicate: false }]);

@@ -193,7 +193,8 @@ const queue: Feature = {
   },
   async check({ kafka }, name) {
     const jobs = kafka.queue<string>(name);
-    const settings = { isPaused: true, limits: { concurrency: 7 }, schedules: [{ id: 'daily', everyMs: dayMs }] };
+    const settings = { isPaused: true, limits: { concurrency: 7 } };
+    expect(await jobs.listSchedules()).toMatchObject({ schedules: [{ id: 'daily', everyMs: dayMs }] });
     expect(await jobs.describe()).toMatchObject({ ...settings, waiting: 1, delayed: 1, dead: 1 });
     expect(await jobs.get('completed')).toMatchObject({ returnValue: 'result' });
     expect(await jobs.get('dead')).toMatchObject({ value: 'dead', error: 'failure' });

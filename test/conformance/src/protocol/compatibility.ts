@@ -99,13 +99,14 @@ for applications.
 | 1011 | AwaitJobs | Brokers | Waits until one of several queues has a job. | \`Read\` on the topic |
 | 1012 | ListJobs | Brokers | Returns jobs by state or ID. | \`Read\` on the topic |
 | 1013 | ListQueues | Brokers | Returns the names of the queues. | \`Describe\` on the topic |
-| 1014 | DescribeQueue | Brokers | Returns counts, limits and schedules. | \`Describe\` on the topic |
+| 1014 | DescribeQueue | Brokers | Returns counts, limits and retention. | \`Describe\` on the topic |
 | 1015 | AlterQueue | Brokers | Changes a queue. | \`Write\`, \`Alter\`, \`AlterConfigs\` or \`Delete\` on the topic |
 | 1016 | FetchJobs | Brokers | Finishes jobs, renews locks and acquires jobs. | \`Read\` on the topic and the group |
 | 1017 | AcceptLoss | Brokers | Continues without the lost records of a partition. | \`Alter\` |
 | 1018 | CommitLoss | Controllers | Commits an accepted loss. | \`ClusterAction\` |
 | 1019 | DescribeBalancer | Both | Returns the balancer's intentions, moves and waits. | \`Describe\` |
-| 1020 | AlterBalancer | Both | Requests or cancels a drain, a rebalance or a replication factor. | \`Alter\` |`;
+| 1020 | AlterBalancer | Both | Requests or cancels a drain, a rebalance or a replication factor. | \`Alter\` |
+| 1021 | ListSchedules | Brokers | Returns a page of a queue's schedules. | \`Describe\` on the topic |`;
 
 const differences = `## Deliberate differences
 

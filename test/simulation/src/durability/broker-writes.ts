@@ -21,6 +21,7 @@ import {
   JoinGroup,
   LeaveGroup,
   ListJobs,
+  ListSchedules,
   OffsetCommit,
   OffsetDelete,
   Produce,
@@ -293,7 +294,7 @@ const queueWrites = [
     ),
   ),
   // These reads must not reveal a job that a failover can lose.
-  ...[ListJobs, DescribeQueue].map((api): DurableWrite => ({
+  ...[ListJobs, ListSchedules, DescribeQueue].map((api): DurableWrite => ({
     api: api.name,
     variant: 'after an uncommitted AddJobs',
     log: 'topic',

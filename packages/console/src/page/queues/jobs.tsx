@@ -79,14 +79,20 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
                 <Job key={job.id} queue={queue} job={job} isOpen={id !== ''} />
               ))}
             </ul>
-            <p class="fields after">
-              {after !== '' && <a href={linkTo(route.parts)}>First page</a>}
-              {next !== undefined && <a href={linkTo(route.parts, { after: next })}>Next page</a>}
-            </p>
+            <PageLinks route={route} next={next} />
           </>
         )}
       </Loaded>
     </section>
+  );
+}
+
+export function PageLinks({ route, next }: { route: Route; next: string | undefined }): JSX.Element {
+  return (
+    <p class="fields after">
+      {route.query.has('after') && <a href={linkTo(route.parts)}>First page</a>}
+      {next !== undefined && <a href={linkTo(route.parts, { after: next })}>Next page</a>}
+    </p>
   );
 }
 

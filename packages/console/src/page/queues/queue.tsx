@@ -1,6 +1,7 @@
 /** The page of one job queue: its counts, limits, jobs and schedules. */
 import type { QueueStatus, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
+import type { SchedulePage } from '../../api/queues.ts';
 import { countText, durationText } from '../../core/format.ts';
 import { oldestDueText, queueState } from '../../core/queue-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
@@ -15,7 +16,7 @@ import { Tabs } from '../components/tabs.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
-import { changeOf, Jobs, relativeText } from './jobs.tsx';
+import { changeOf, Jobs, PageLinks, relativeText } from './jobs.tsx';
 import { NewJob, NewSchedule } from './new-job.tsx';
 
 const counted = [
@@ -71,7 +72,7 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
                     <div class="tools">
                       <NewSchedule queue={name} />
                     </div>
-                    <Schedules queue={name} status={data.status} />
+                    <Schedules queue={name} route={route} />
                   </section>
                 )}
               </>
@@ -155,7 +156,22 @@ function DeleteQueue({ queue }: Pick<OfQueue, 'queue'>): JSX.Element {
   );
 }
 
-function Schedules({ queue, status: { schedules } }: OfQueue): JSX.Element {
+function Schedules({ queue, route }: { queue: string; route: Route }): JSX.Element {
+  const query = new URLSearchParams({ after: route.query.get('after') ?? '' });
+  const page = useResource<SchedulePage>(`${pathOf('queues', queue, 'schedules')}?${query}`);
+  return (
+    <Loaded resource={page}>
+      {({ schedules, next }) => (
+        <>
+          <ScheduleList queue={queue} schedules={schedules} />
+          <PageLinks route={route} next={next} />
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+function ScheduleList({ queue, schedules }: { queue: string; schedules: SchedulePage['schedules'] }): JSX.Element {
   if (schedules.length === 0)
     return (
       <Empty
