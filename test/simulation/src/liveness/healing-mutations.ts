@@ -47,6 +47,19 @@ function withSessions(change: (sessions: Sessions) => void): Mutation['apply'] {
     });
 }
 
+type HealthReport = NonNullable<ReturnType<Sessions['health']['reportOf']>>;
+
+/** Falsifies the reports as the active controller reads them. */
+function reading(falsified: Partial<HealthReport>): Mutation['apply'] {
+  return withSessions(({ health }) => {
+    const prototype = Object.getPrototypeOf(health) as typeof health;
+    health.reportOf = (broker, now) => {
+      const report = prototype.reportOf.call(health, broker, now);
+      return report && { ...report, ...falsified };
+    };
+  });
+}
+
 const blockingFollowerKept: Mutation = {
   name: 'a follower that blocks commits stays in the ISR',
   breaks: unavailable,
@@ -91,7 +104,8 @@ const staleMetadataIgnored: Mutation = {
   name: 'a broker whose metadata has stopped advancing is neither demoted nor fenced',
   breaks: unavailable,
   ...during('election of a broker with stale metadata'),
-  apply: withSessions(({ health }) => (health.hasStaleMetadata = () => false)),
+  // No peer then shows that the missing record could have been applied.
+  apply: reading({ metadataOffset: -1 }),
 };
 
 const silentBrokersFenced: Mutation = {
@@ -108,7 +122,7 @@ const stalledControllerKept: Mutation = {
   apply: (cluster) =>
     together(
       // The controller would otherwise resign later, because its node delays the other brokers.
-      withSessions(({ health }) => (health.keepsDelaying = () => false))(cluster),
+      reading({ onlySlowSince: new Map() })(cluster),
       wrap(RaftCore.prototype, 'step', (original) => {
         return function step(this: RaftCore, input, now, out): void {
           if (input.kind !== 'diskStalled') original.call(this, input, now, out);

@@ -3,9 +3,10 @@ import { must } from '@tidelog/base';
 import { Demotion } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type BrokerOptions } from '../../testing/core-harness.ts';
+import { isOwnBrokerUnhealed } from '../broker-faults.ts';
 import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
 import { decideFenceStaleBroker, isControllerIsolated } from './fence-stale-brokers.ts';
-import { decideHealBrokers, isOwnBrokerUnhealed } from './heal-brokers.ts';
+import { decideHealBrokers } from './heal-brokers.ts';
 
 type Heartbeat = NonNullable<Parameters<CoreHarness['heartbeat']>[1]>;
 type Report = NonNullable<Heartbeat['progress']>;

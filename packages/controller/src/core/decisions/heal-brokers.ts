@@ -1,153 +1,79 @@
 /**
  * Demotes a broker that sends heartbeats but makes no progress, moves its leaderships, and lifts the demotion when the
- * broker has recovered. A demoted broker whose metadata is stale is also fenced. This runs after each heartbeat, on the
- * evidence in `BrokerHealth`.
+ * broker has recovered. A demoted broker whose metadata is stale is also fenced. This runs after each heartbeat.
  *
  *    healthy ──faulty while the others are healthy──▶ demoted ──passes probes for the hold time──▶ healthy
  *
- * The brokers of a host or rack can share a fault, so each rule is tried for every failure domain of a broker, with the
- * brokers outside that domain as its peers.
- *
- * Each decision does one of these steps, so that the next one is planned on the updated metadata image.
+ * Each decision takes one step, so that the next one is planned on the updated metadata image.
  */
-import { shareStateTopic, transactionTopic } from '@tidelog/base';
+import { assert } from '@tidelog/base';
 import { Demotion, demotionReasons, type BrokerImage, type MetadataRecord } from '@tidelog/metadata';
+import * as faults from '../broker-faults.ts';
 import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
 import { planDemotedLeaders, topicsOf } from '../partition-changes.ts';
 import { minInSyncReplicas } from '../topic-settings.ts';
-import type { Topology } from '../topology.ts';
 
-/** The coordinators of these topics exchange requests with partition leaders, so all leaders must reach each other. */
-const interconnectedTopics = [transactionTopic, shareStateTopic];
+type HealingStep =
+  | { readonly kind: 'demote'; readonly fault: faults.Fault }
+  | { readonly kind: 'lift'; readonly broker: BrokerImage; readonly reason: string }
+  | { readonly kind: 'move-leaders'; readonly records: readonly MetadataRecord[] }
+  /** No record is needed. The stale brokers cannot learn of their demotion, and give clients outdated leaders. */
+  | { readonly kind: 'settled'; readonly stale: readonly BrokerImage[] };
 
 export function decideHealBrokers(context: DecisionContext): PeriodicDecision {
-  const { image, settings, sessions, now } = context;
-  const brokers = [...image.cluster.brokers.values()];
-  const active = brokers.filter(({ id }) => image.cluster.isActive(id));
-  if (!settings.current['self.healing.enable']) {
-    sessions.health.forgetReturns(active);
-    const demoted = brokers.find(isDemoted);
-    return demoted === undefined ? { records: [] } : lift(demoted, 'self.healing.enable is false');
+  const { image, sessions, now } = context;
+  sessions.health.onCheck(image.cluster, now);
+  const step = planHealing(context);
+  if (step.kind === 'demote') {
+    const { broker, demotion } = step.fault;
+    assert(image.cluster.isActive(broker.id), 'only an active broker can be demoted');
+    sessions.health.onDemoted(broker.id, now);
+    const notice = `demoted broker ${broker.id} because ${demotionReasons[demotion]}; moving its leaderships`;
+    return { records: [demotionRecord(broker, demotion)], unfinished: true, notice };
   }
-  for (const { id } of brokers) if (!image.cluster.isActive(id)) sessions.health.onInactive(id);
-  const demoted = active.filter(isDemoted);
-  const topology = topologyOf(context);
-  const recovering: BrokerImage[] = [];
-  for (const broker of demoted) {
-    const recovery = sessions.health.checkRecovery(broker, active, topology, now);
-    if (recovery === 'recovered') return lift(broker, 'it has recovered');
-    if (recovery === 'recovering') recovering.push(broker);
+  if (step.kind === 'lift') {
+    const notice = `lifted the demotion of broker ${step.broker.id} because ${step.reason}`;
+    return { records: [demotionRecord(step.broker, Demotion.NONE)], unfinished: true, notice };
   }
-  const trusted = active.filter((broker) => !isDemoted(broker) || recovering.includes(broker));
-  const faulty = findFaulty(context, trusted);
-  const found = faulty ?? findReturned(context, active) ?? findBrokenLink(context, active);
-  if (found !== undefined) {
-    // Demote only a minority or one failure domain, because the other brokers must carry the whole load.
-    const ids = [...demoted, found.broker].map(({ id }) => id);
-    if (ids.length < active.length / 2 || topology.canFailTogether(ids)) return demote(context, found);
-  }
-  sessions.health.forgetReturns(active);
-  const [exchangeable] = recovering;
-  if (faulty !== undefined && exchangeable !== undefined) {
-    return lift(exchangeable, `it is healthier than broker ${faulty.broker.id}`);
-  }
-  for (const broker of demoted) {
-    const records = planDemotedLeaders(context, { brokerId: broker.id, maxChanges: changesPerBatch });
-    if (records.length > 0) return { records, unfinished: true };
-    // Such a broker cannot learn of its demotion, and gives clients outdated leaders. Fencing hides it from them.
-    const isStale = (peers: BrokerImage[]): boolean => sessions.health.hasStaleMetadata(broker, peers, now);
-    if (topology.peerGroups(broker.id, active).some(isStale) && !isIndispensable(context, broker.id)) {
-      sessions.expire(broker.id, 'staleMetadata', now);
-    }
-  }
+  sessions.health.onSettled(image.cluster);
+  if (step.kind === 'move-leaders') return { records: step.records, unfinished: true };
+  // Fencing hides a broker from the clients.
+  for (const { id } of step.stale) sessions.expire(id, 'staleMetadata', now);
   return { records: [] };
 }
 
-/**
- * Returns true if self-healing fails to work around the brokers in this controller's own failure domain. Their fault
- * may also keep the other brokers' accusations and ISR changes from reaching this controller.
- */
-export function isOwnBrokerUnhealed(context: DecisionContext, nodeId: number): boolean {
-  const { image, sessions, now } = context;
-  const topology = topologyOf(context);
-  const trusted = [...image.cluster.aliveBrokers()].filter((broker) => !isDemoted(broker));
-  const peers = topology.independentOf(nodeId, trusted);
-  const domains = topology.commonDomains([nodeId]);
-  return domains.some((domain) => sessions.health.keepsDelaying(domain, peers, now));
-}
-
-interface Faulty {
-  readonly broker: BrokerImage;
-  readonly demotion: Demotion;
-}
-
-/** `trusted` are the active brokers whose reports count. */
-function findFaulty(context: DecisionContext, trusted: readonly BrokerImage[]): Faulty | undefined {
-  const { health } = context.sessions;
-  const topology = topologyOf(context);
-  const suspects = health.suspects();
-  for (const broker of trusted.filter((one) => suspects.has(one.id) && !isDemoted(one))) {
-    for (const peers of topology.peerGroups(broker.id, trusted)) {
-      const demotion = health.faultOf(broker, peers, (ids) => areEnoughAccusers(context, broker.id, ids), context.now);
-      if (demotion === Demotion.NONE) continue;
-      // Idle brokers look healthy, and can be a majority although every broker with traffic is slow.
-      const affected = [broker.id, ...health.withSameStall(broker, demotion, trusted, context.now)];
-      if (topology.canFailTogether(affected)) return { broker, demotion };
-    }
+/** Returns the first step that applies. It changes no state. */
+function planHealing(context: DecisionContext): HealingStep {
+  const { image, settings, sessions, now } = context;
+  const brokers = [...image.cluster.brokers.values()];
+  if (!settings.current['self.healing.enable']) {
+    const broker = brokers.find(faults.isDemoted);
+    return broker ? { kind: 'lift', broker, reason: 'self.healing.enable is false' } : { kind: 'settled', stale: [] };
   }
-  return undefined;
-}
+  const active = brokers.filter(({ id }) => image.cluster.isActive(id));
+  const demoted = active.filter(faults.isDemoted);
+  const recovered = demoted.find((broker) => sessions.health.recoveryOf(broker, now) === 'recovered');
+  if (recovered !== undefined) return { kind: 'lift', broker: recovered, reason: 'it has recovered' };
 
-/**
- * One accuser is not enough, because the fault could be its own. Nor are the accusers of one host or rack, unless the
- * broker has no active, independent followers elsewhere.
- */
-function areEnoughAccusers(context: DecisionContext, brokerId: number, accusers: readonly number[]): boolean {
-  const topology = topologyOf(context);
-  if (accusers.length < 2) return false;
-  if (!topology.canFailTogether(accusers)) return true;
-  const isElsewhere = (id: number): boolean =>
-    context.image.cluster.isActive(id) &&
-    !topology.canFailTogether([brokerId, id]) &&
-    !topology.canFailTogether([...accusers, id]);
-  for (const { partitions } of topicsOf(context, context.index.topicsOn(brokerId))) {
-    for (const { leader, replicas } of partitions.values()) {
-      if (leader === brokerId && replicas.some(isElsewhere)) return false;
-    }
+  const recovering = demoted.filter((broker) => sessions.health.recoveryOf(broker, now) === 'recovering');
+  const trusted = active.filter((broker) => !faults.isDemoted(broker) || recovering.includes(broker));
+  const stalled = faults.findStalledBroker(context, trusted);
+  const fault = stalled ?? faults.findReturnedBroker(context, active) ?? faults.findBrokenLink(context, active);
+  if (fault !== undefined && canSpare(context, [...demoted, fault.broker], active)) return { kind: 'demote', fault };
+  if (stalled !== undefined && recovering[0] !== undefined) {
+    return { kind: 'lift', broker: recovering[0], reason: `it is healthier than broker ${stalled.broker.id}` };
   }
-  return context.index.leaderships(brokerId) > 0;
+  for (const { id: brokerId } of demoted) {
+    const records = planDemotedLeaders(context, { brokerId, maxChanges: changesPerBatch });
+    if (records.length > 0) return { kind: 'move-leaders', records };
+  }
+  const stale = demoted.filter((broker) => faults.hasStaleMetadata(context, broker, active));
+  return { kind: 'settled', stale: stale.filter(({ id }) => !isIndispensable(context, id)) };
 }
 
-/** Returns a broker that has just been unfenced without a restart. One heartbeat does not prove that it is healthy. */
-function findReturned(context: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
-  const { health } = context.sessions;
-  const topology = topologyOf(context);
-  const broker = active
-    .filter((one) => health.hasReturned(one) && !isDemoted(one))
-    .find(({ id }) => topology.peerGroups(id, active).some((peers) => health.areHealthy(peers, context.now)));
-  return broker && { broker, demotion: Demotion.MISSED_HEARTBEATS };
-}
-
-/** Returns one end of a broken link that blocks transactions or share groups. ISR changes suffice for other writes. */
-function findBrokenLink(context: DecisionContext, active: readonly BrokerImage[]): Faulty | undefined {
-  const { image, sessions, now } = context;
-  if (sessions.health.suspects().size === 0) return undefined;
-  if (interconnectedTopics.every((name) => image.topics.get(name) === undefined)) return undefined;
-  const leading = active.filter((one) => !isDemoted(one));
-  const demoted = active.filter(isDemoted);
-  const topology = topologyOf(context);
-  // All demotions for a link between two hosts must be at the same end.
-  const isAtDemotedEnd = (id: number): boolean => demoted.some((one) => topology.canFailTogether([one.id, id]));
-  const broker = leading.find((one) => {
-    const lost = sessions.health.lostLeaders(one, now).filter((id) => !isAtDemotedEnd(id));
-    // Either end may be at fault if a third domain has no trouble with the lost leader.
-    const showsBrokenLink = (peers: BrokerImage[]): boolean =>
-      peers.some(({ id }) => lost.includes(id)) &&
-      !topology.canFailTogether(peers.map(({ id }) => id)) &&
-      sessions.health.areAllHealthy(peers, now);
-    return lost.length > 0 && topology.peerGroups(one.id, leading).some(showsBrokenLink);
-  });
-  return broker && { broker, demotion: Demotion.BROKEN_LINK };
+/** Only a minority or one failure domain can be demoted, because the other brokers must carry the whole load. */
+function canSpare(context: DecisionContext, spared: readonly BrokerImage[], active: readonly BrokerImage[]): boolean {
+  return spared.length < active.length / 2 || faults.topologyOf(context).canFailTogether(spared.map(({ id }) => id));
 }
 
 /** Returns true if fencing the broker would take a partition offline or below min.insync.replicas. */
@@ -159,25 +85,7 @@ function isIndispensable(context: DecisionContext, brokerId: number): boolean {
   return false;
 }
 
-function demote({ sessions, now }: DecisionContext, { broker, demotion }: Faulty): PeriodicDecision {
-  sessions.health.onDemoted(broker.id, now);
-  const notice = `demoted broker ${broker.id} because ${demotionReasons[demotion]}; moving its leaderships`;
-  return { records: [demotionRecord(broker, demotion)], unfinished: true, notice };
-}
-
-function lift(broker: BrokerImage, reason: string): PeriodicDecision {
-  const notice = `lifted the demotion of broker ${broker.id} because ${reason}`;
-  return { records: [demotionRecord(broker, Demotion.NONE)], unfinished: true, notice };
-}
-
-function demotionRecord({ id, epoch }: BrokerImage, demotion: Demotion): MetadataRecord {
-  return { type: 'brokerRegistrationChange', brokerId: id, brokerEpoch: epoch, demotion };
-}
-
-function isDemoted({ demotion }: BrokerImage): boolean {
-  return demotion !== Demotion.NONE;
-}
-
-function topologyOf({ image, sessions }: DecisionContext): Topology {
-  return sessions.health.topologyOf(image.cluster);
+function demotionRecord(broker: BrokerImage, demotion: Demotion): MetadataRecord {
+  assert(faults.isDemoted(broker) === (demotion === Demotion.NONE), 'a step must start or end a demotion');
+  return { type: 'brokerRegistrationChange', brokerId: broker.id, brokerEpoch: broker.epoch, demotion };
 }
