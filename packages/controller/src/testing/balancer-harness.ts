@@ -49,6 +49,8 @@ export interface StartOptions {
 }
 
 const deleteDelayMs = 20_000;
+/** Even a small copy takes this long, so that the balancer sees each move in progress. */
+const minCopySeconds = 3;
 const noRequest: AlterBalancerRequest = {
   validateOnly: false,
   cancelAll: false,
@@ -65,7 +67,7 @@ export function volume(name: string, totalBytes = 2 ** 50, foreignBytes = 0): Mo
 
 export class BalancerHarness extends CoreHarness {
   balancer = new Balancer(this.now);
-  /** The rate of each copy. */
+  /** The highest rate of each copy. */
   bytesPerSecond = Infinity;
   /** Runs once, after the next round has taken the metadata image that it plans from. */
   duringRound: (() => void) | undefined;
@@ -236,8 +238,9 @@ export class BalancerHarness extends CoreHarness {
         return { topicId: topic.id, partition: partitionId, directoryId: must(directoryId), bytes: 0 };
       });
       const before = log.bytes;
+      const rate = Math.min(this.bytesPerSecond, Math.ceil(bytes / minCopySeconds));
       if (isr.includes(id)) log.bytes = bytes;
-      else if (leader >= 0) log.bytes = Math.min(bytes, log.bytes + this.bytesPerSecond);
+      else if (leader >= 0) log.bytes = Math.min(bytes, log.bytes + rate);
       if (addingReplicas.includes(id) && log.bytes > before)
         this.highestUsage = Math.max(this.highestUsage, this.usageOf(must(broker.volumes.get(log.directoryId))));
       if (log.bytes === bytes && (!isr.includes(id) || directories[position] !== log.directoryId))

@@ -70,6 +70,12 @@ export interface Demand {
 
 /** Partitions that are much smaller than this count only by their number. */
 const smallBytes = 65_536;
+/** A topic counts as having at least this many replicas per broker, so that a small one does not outweigh the load. */
+const minTopicShare = 4;
+/** A broker with less than this fraction of its share is underloaded. */
+const underloadedBelow = 0.95;
+/** More than the replicas that a log directory can have. */
+const aboveAnyCount = 2 ** 31;
 /** The weights of the parts of the load, relative to the broker's share of the replicas and bytes. */
 const weights = {
   topic: 0.4,
@@ -113,7 +119,7 @@ export class Draft<P extends PlanPartition = PlanPartition> {
   /** Returns the brokers that have clearly less than their share of the replicas or the bytes. */
   underloadedBrokers(): ReadonlySet<DraftBroker> {
     const isUnderloaded = ({ replicas, bytes }: DraftBroker): boolean =>
-      replicas < 0.95 * this.replicasPerBroker || bytes < 0.95 * this.bytesPerBroker;
+      replicas < underloadedBelow * this.replicasPerBroker || bytes < underloadedBelow * this.bytesPerBroker;
     return new Set(this.brokers.filter((broker) => broker.state === 'available' && isUnderloaded(broker)));
   }
 
@@ -189,7 +195,7 @@ export class Draft<P extends PlanPartition = PlanPartition> {
     const size = input.bytes / averageBytes;
     // A large partition evens out the bytes, and a small one the number of replicas.
     const load = (broker.replicas + (size * broker.bytes) / averageBytes) / replicasPerBroker;
-    const topicLoad = must(topic.replicasOn[broker.index]) / Math.max(4, topic.replicas / this.#sharers);
+    const topicLoad = must(topic.replicasOn[broker.index]) / Math.max(minTopicShare, topic.replicas / this.#sharers);
     let shared = 0;
     for (const other of replicas) shared += must(broker.shared[other.broker.index]) / replicasPerBroker;
     const isAboveFill = isNew && this.#exceedsFill(partition, directory);
@@ -225,7 +231,7 @@ export class Draft<P extends PlanPartition = PlanPartition> {
   /** Like the broker, prefers the directory with the fewest replicas. Above `fill`, prefers the emptiest one. */
   #rankOf({ volume, replicas }: DraftDirectory, bytes: number): number {
     const usage = usageWith(volume, bytes);
-    return usage > this.limits.fill ? usage * 2 ** 31 : replicas;
+    return usage > this.limits.fill ? usage * aboveAnyCount : replicas;
   }
 
   /** A replica that gives the partition another rack is worth more than the space above `fill`. */

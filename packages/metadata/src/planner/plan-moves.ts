@@ -1,5 +1,5 @@
 /** Decides which replicas move, and to which brokers. docs/design/balancer.md explains the rules. */
-import { getOrCreate, must, SeededRandom, type Random, type Steps } from '@tidelog/base';
+import { assert, getOrCreate, must, SeededRandom, type Random, type Steps } from '@tidelog/base';
 import { moveCauses, type MoveCause } from '@tidelog/protocol';
 import {
   Draft,
@@ -15,6 +15,17 @@ import { orderReplicas } from './replica-order.ts';
 
 /** Later passes over the replicas change very little. */
 const maxPasses = 6;
+/** A pass that moves at most this fraction of the replicas is the last one. */
+const negligibleChanges = 0.001;
+/** A smaller gain in cost can be a rounding error. */
+const minGain = 1e-4;
+/** The conditions for a swap, as fractions of a broker's share of the bytes. */
+const swapLimits = {
+  /** Smaller replicas can even out the bytes by moving alone. */
+  minReplicaSize: 0.04,
+  /** A smaller difference between two brokers is not worth two copies. */
+  minGap: 0.1,
+};
 
 /** Returns the moves for all causes in the input. The result depends only on the input. Each step is very short. */
 export function planMoves<P extends PlanPartition>(input: PlanInput<P>): Steps<Plan<P>> {
@@ -160,7 +171,7 @@ class Planner<P extends PlanPartition> {
         yield;
       }
       changes += yield* this.#swapLargeReplicas(positions, receivers);
-      if (changes <= positions.length / 1000) return;
+      if (changes <= negligibleChanges * positions.length) return;
     }
   }
 
@@ -170,13 +181,16 @@ class Planner<P extends PlanPartition> {
    */
   *#swapLargeReplicas(positions: readonly Position<P>[], receivers: Demand['receivers']): Steps<number> {
     const { bytesPerBroker } = this.#draft;
-    const large = positions.filter(({ partition }) => partition.input.bytes > bytesPerBroker / 25);
+    const large = positions.filter(
+      ({ partition }) => partition.input.bytes > swapLimits.minReplicaSize * bytesPerBroker,
+    );
     let swaps = 0;
     for (const one of large) {
       for (const other of large) {
         const gap = replicaAt(one).broker.bytes - replicaAt(other).broker.bytes;
         const shift = one.partition.input.bytes - other.partition.input.bytes;
-        if (gap > bytesPerBroker / 10 && shift > 0 && shift < gap && this.#trySwap(one, other, receivers)) swaps++;
+        const narrowsGap = gap > swapLimits.minGap * bytesPerBroker && shift > 0 && shift < gap;
+        if (narrowsGap && this.#trySwap(one, other, receivers)) swaps++;
       }
       yield;
     }
@@ -212,7 +226,7 @@ class Planner<P extends PlanPartition> {
     const draft = this.#draft;
     const current = draft.remove(partition, position);
     const cheapest = draft.cheapestReplica(partition, demandToReplace(partition, current, receivers)) ?? current;
-    const isBetter = draft.costOf(partition, cheapest) < draft.costOf(partition, current) - 1e-4;
+    const isBetter = draft.costOf(partition, cheapest) < draft.costOf(partition, current) - minGain;
     draft.insert(partition, position, isBetter ? cheapest : current);
     return isBetter;
   }
@@ -293,11 +307,18 @@ class Planner<P extends PlanPartition> {
     for (const { input, original, replicas, cause = 'rebalance' } of this.#partitions) {
       yield;
       if (replicas.length === original.length && replicas.every((replica, at) => replica === original[at])) continue;
+      const brokerIds = replicas.map(({ broker }) => broker.id);
       const added = replicas.filter(({ isNew }) => isNew);
+      assert(input.leader >= 0, 'a partition without a leader must keep its assignment');
+      assert(new Set(brokerIds).size === brokerIds.length, 'a broker can have only one replica of a partition');
+      assert(
+        added.every(({ broker }) => broker.state === 'available'),
+        'only an available broker can get a replica',
+      );
       getOrCreate(byCause, cause, () => []).push({
         partition: input,
         cause,
-        replicas: replicas.map(({ broker }) => broker.id),
+        replicas: brokerIds,
         newReplicas: new Map(added.map(({ broker, directory }) => [broker.id, must(directory).id])),
       });
     }

@@ -10,7 +10,8 @@ import { balancerThrottle, type BalancerIntentions } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
-import type { DecisionContext, PeriodicDecision } from '../decision.ts';
+import { changesPerBatch, type DecisionContext, type PeriodicDecision } from '../decision.ts';
+import { decideBalancePreferredLeaders } from '../periodic-decisions.ts';
 import {
   activeBrokers,
   findCauses,
@@ -21,19 +22,24 @@ import {
   type Causes,
   type History,
 } from './causes.ts';
-import type { ExplainedWait } from './explanations.ts';
-import { planFulfillment, planLoss } from './intentions.ts';
+import { paused, type ExplainedWait } from './explanations.ts';
+import { planFulfillment, planReplacement } from './intentions.ts';
 import { cancelMoves } from './moves.ts';
-import { movesInProgress, planInputOf } from './plan-input.ts';
-import { CopyProgress, emptyReport, loadsOf, reportOf, type Report } from './report.ts';
-import { runRound, type Round } from './round.ts';
+import { movesInProgress, partitionKey, planInputOf } from './plan-input.ts';
+import { CopyProgress, emptyReport, loadsOf, reportOf, type ExplainMove, type Report } from './report.ts';
+import { planRound, startMoves, type RoundPlan } from './round.ts';
 
 type Preview = ResponseInputOf<typeof AlterBalancer>;
+/** Each step gets the current context and returns one decision, which the controller appends before the next step. */
+type Round<Result = PeriodicDecision> = Generator<PeriodicDecision, Result, DecisionContext>;
 
 /** How often an unchanged cluster is planned again, because sizes change. Moves in progress also need a report. */
 const replanMs = { moving: 3000, waiting: 30_000 };
 /** The pause after a round, as a multiple of its duration. */
 const pauseFactor = 3;
+/** A step of the planner takes time in proportion to the number of brokers. This many take about a millisecond. */
+const brokerVisitsAtOnce = 5000;
+const nothing: PeriodicDecision = { records: [] };
 
 export class Balancer {
   readonly #stability: Stability;
@@ -41,7 +47,7 @@ export class Balancer {
   /** The partitions that the current rebalance has moved. */
   readonly #rebalanced = new Set<string>();
   /** The log directories that are on their way from the `shed` limit down to `fill`. */
-  readonly #shedding = new Set<Uuid>();
+  #shedding: ReadonlySet<Uuid> = new Set();
   #round: { readonly steps: Round; readonly startedAt: Millis } | undefined;
   /** What the last round was planned from, unless that round has changed it. */
   #planned: { readonly inputs: readonly unknown[]; readonly at: Millis } | undefined;
@@ -102,12 +108,7 @@ export class Balancer {
       replicationFactors,
       rebalance: rebalanceOf(context, intentions),
     };
-    const inputSteps = planInputOf(context, {
-      causes,
-      reports,
-      rebalanced: this.#rebalanced,
-      shedding: this.#shedding,
-    });
+    const inputSteps = planInputOf(context, { causes, reports, ...this.#history });
     return (function* () {
       const input = yield* inputSteps;
       const plan = yield* planMoves(input);
@@ -118,7 +119,7 @@ export class Balancer {
   }
 
   get #history(): History {
-    return { stability: this.#stability, isShedding: this.#shedding.size > 0 };
+    return { stability: this.#stability, rebalanced: this.#rebalanced, shedding: this.#shedding };
   }
 
   /** Does the work that needs no plan, and starts a round if there is a cause. */
@@ -129,7 +130,7 @@ export class Balancer {
     const nodeId = findLostBroker(context, this.#stability);
     if (nodeId !== undefined) {
       const message = `broker ${nodeId} has been offline for replace.lost.replicas.after.ms, and counts as lost`;
-      return { records: planLoss(context, nodeId), events: [{ event: 'self-healing', message, nodeId }] };
+      return { records: planReplacement(context, nodeId), events: [{ event: 'self-healing', message, nodeId }] };
     }
     const { records, reasons, hasMoves } = cancelMoves(context, intentions);
     if (records.length > 0) {
@@ -153,16 +154,45 @@ export class Balancer {
     if (now < this.#pausedUntil || now - plannedAt < intervalMs) return;
     const reports = sessions.storage.collectSizes(activeBrokers(image), now);
     if (reports === undefined) return;
-    const steps = runRound(context, {
-      causes,
-      reports,
-      rebalanced: this.#rebalanced,
-      shedding: this.#shedding,
-      progress: this.#progress,
-      onReport: (report) => this.#publish(report, image.balancer),
-    });
-    this.#round = { steps, startedAt: now };
+    const planning = planRound(planInputOf(context, { causes, reports, ...this.#history }));
+    this.#round = { steps: this.#runRound(context, causes, planning), startedAt: now };
     this.#planned = { inputs, at: now };
+  }
+
+  *#runRound(first: DecisionContext, causes: Causes, planning: Steps<RoundPlan>): Round {
+    const plan = yield* inSlices(planning, first);
+    const { starting, endsRebalance, resizedTopics } = plan;
+    this.#shedding = plan.shedding;
+    this.#publish(yield* inSlices(this.#reportOn(plan, first), first), first.image.balancer);
+
+    let context = yield nothing;
+    for (let at = 0; at < starting.length && !isOutdated(first, context); at += changesPerBatch) {
+      const { started, records, events } = startMoves(context, starting.slice(at, at + changesPerBatch));
+      if (causes.rebalance !== undefined) {
+        for (const { partition } of started) this.#rebalanced.add(partitionKey(partition.topicId, partition.partition));
+      }
+      context = yield { records, events };
+    }
+    if (isOutdated(first, context)) return nothing;
+    if (!endsRebalance) return { records: planFulfillment(context, { resizedTopics }) };
+
+    let mustElect = causes.rebalance === 'requested' || context.settings.current['auto.leader.rebalance.enable'];
+    while (mustElect) {
+      const { records, unfinished } = decideBalancePreferredLeaders(context);
+      context = yield { records };
+      mustElect = unfinished;
+    }
+    if (isOutdated(first, context)) return nothing;
+    const events: LogEvent[] = [{ event: 'balancer', message: 'the rebalance is complete' }];
+    return { records: planFulfillment(context, { resizedTopics, isRebalanced: true }), events };
+  }
+
+  #reportOn({ inProgress, remaining }: RoundPlan, { image, settings, now }: DecisionContext): Steps<Report> {
+    const isPaused = settings.current['balancer.mode'] === 'paused';
+    this.#progress.observe(isPaused ? [] : inProgress, now);
+    const facts = { image, throttle: balancerThrottle(image.balancer, settings.current) };
+    const explainMove: ExplainMove = (partition) => (isPaused ? paused : this.#progress.explain(partition, facts));
+    return reportOf(inProgress, remaining, explainMove);
   }
 
   #continueRound(context: DecisionContext): PeriodicDecision {
@@ -190,4 +220,20 @@ export class Balancer {
       .filter(({ cause, reason }) => !logged.has(cause + reason))
       .map(({ cause, reason }) => ({ event: 'balancer-waiting', message: `the balancer waits (${cause})`, reason }));
   }
+}
+
+/** Runs the planner's steps for about a millisecond in each decision. */
+function* inSlices<Result>(steps: Steps<Result>, { image }: DecisionContext): Round<Result> {
+  const stepsAtOnce = Math.ceil(brokerVisitsAtOnce / image.cluster.brokers.size);
+  for (let count = 1; ; count++) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    if (count % stepsAtOnce === 0) yield nothing;
+  }
+}
+
+/** Returns true if a plan is no longer valid as a whole. `startMove` checks each partition. */
+function isOutdated(planned: DecisionContext, { image, settings }: DecisionContext): boolean {
+  const { cluster, balancer } = planned.image;
+  return image.cluster !== cluster || image.balancer !== balancer || settings.current['balancer.mode'] === 'paused';
 }

@@ -1,5 +1,5 @@
 /** Finds the causes for which replicas must move now, and those that have to wait. It reads no partition. */
-import { sameList, type Millis } from '@tidelog/base';
+import { sameList, type Millis, type Uuid } from '@tidelog/base';
 import { ReassignmentCause, type BalancerIntentions, type MetadataImage, type PartitionImage } from '@tidelog/metadata';
 import { diskLimitsOf, type DiskLimits } from '@tidelog/metadata/planner';
 import type { MoveCause } from '@tidelog/protocol';
@@ -81,14 +81,16 @@ const noCauses: Causes = {
 /** What the active controller remembers. */
 export interface History {
   readonly stability: Stability;
-  /** True if the last plan moved replicas off a filling disk. */
-  readonly isShedding: boolean;
+  /** The `partitionKey` of each partition that the current rebalance has moved. */
+  readonly rebalanced: ReadonlySet<string>;
+  /** The log directories from which the previous plan moved replicas for their disk usage. */
+  readonly shedding: ReadonlySet<Uuid>;
 }
 
 export function findCauses(
   context: DecisionContext,
   intentions: BalancerIntentions,
-  { stability, isShedding }: History,
+  { stability, shedding }: History,
 ): FoundCauses {
   const waits: explain.ExplainedWait[] = [];
   /** Returns true if nothing holds the cause up. */
@@ -107,7 +109,7 @@ export function findCauses(
   const rebalance = rebalanceOf(context, intentions);
   const untilRebalance = rebalance === 'requested' ? untilAvailable : untilSettled;
   const rebalances = rebalance !== undefined && proceeds('rebalance', untilRebalance);
-  const mustShed = mode !== 'requested' && (isShedding || hasFillingDisk(context));
+  const mustShed = mode !== 'requested' && (shedding.size > 0 || hasFillingDisk(context));
   const shedsReplicas = mustShed && proceeds('disk-usage', untilSettled);
   // A reboot is not worth a report.
   if (offline.length > 0 && needsOperator) proceeds('lost-broker', untilLost(context, offline, stability));

@@ -26,7 +26,7 @@ export function planJoin(context: DecisionContext, brokerId: number): MetadataRe
 }
 
 /** Returns the record that starts the replacement of a broker's replicas. */
-export function planLoss({ image: { balancer } }: DecisionContext, brokerId: number): MetadataRecord[] {
+export function planReplacement({ image: { balancer } }: DecisionContext, brokerId: number): MetadataRecord[] {
   return [{ type: 'balancer', ...balancer, lostBrokers: union(balancer.lostBrokers, [brokerId]) }];
 }
 

@@ -1,6 +1,7 @@
 /** Starts and cancels the balancer's reassignments. */
-import { getOrCreate, must, type Uuid } from '@tidelog/base';
+import { assert, getOrCreate, must, type Uuid } from '@tidelog/base';
 import {
+  changedPartition,
   DirectoryId,
   isReassigning,
   type BalancerIntentions,
@@ -22,6 +23,15 @@ import { causeOf, diskLimits, rebalanceOf, storedCauses } from './causes.ts';
 import type { PartitionToPlan } from './plan-input.ts';
 
 export type PlannedMove = Move<PartitionToPlan>;
+
+interface Subject {
+  readonly topic: TopicImage;
+  readonly partitionId: number;
+  readonly partition: PartitionImage;
+}
+
+/** A cancellation is cheaper than other changes, and AlterBalancer cancels its moves in one decision. */
+const maxCancellations = 4 * changesPerBatch;
 
 /** Returns true unless the move only changes the order of the replicas. */
 export function changesBrokers({ partition, replicas, newReplicas }: PlannedMove): boolean {
@@ -68,28 +78,40 @@ export function startMove(context: DecisionContext, move: PlannedMove): Partitio
     const usage = latestUsage(context, { brokerId, directoryId, extraBytes: move.partition.bytes });
     if (isBrokerCordoned(context.image, brokerId) || usage > diskLimits(context).admit) return undefined;
   }
-  const target = {
-    ...targetOf(context, { topic, partition }, move.replicas),
+  const subject = { topic, partitionId, partition };
+  return planSafeChange(context, subject, {
+    ...targetOf(context, subject, move.replicas),
     directories,
     // A redirected move keeps its cause, which still decides whether it is canceled.
     ...(!isReassigning(partition) && { cause: storedCauses[move.cause] }),
     ...(move.cause === 'rebalance' && { isManual: false }),
-  };
-  return planChange(context, { topic, partitionId, partition, target, election: 'online' });
+  });
+}
+
+/** Returns undefined if the partition would lose its leader, for example because its other replicas are stopping. */
+function planSafeChange(
+  context: DecisionContext,
+  subject: Subject,
+  target: PartitionTarget,
+): PartitionChangeRecord | undefined {
+  const change = planChange(context, { ...subject, target, election: 'online' });
+  if (change === undefined || change.leader === noLeader) return undefined;
+  const before = subject.partition;
+  const after = changedPartition(before, change);
+  assert(before.isr.includes(after.leader), 'the balancer must keep an in-sync leader');
+  const minimum = Math.min(before.isr.length, minIsrOf(context, subject.topic, before), after.replicas.length);
+  assert(after.isr.length >= minimum, 'the balancer must not take the ISR below min.insync.replicas');
+  return change;
 }
 
 /**
  * A redirection drops the superseded new replicas at once if it can, even those in sync. As removing replicas, they
  * would survive a cancellation, and so raise the replication factor.
  */
-function targetOf(
-  context: DecisionContext,
-  { topic, partition }: { readonly topic: TopicImage; readonly partition: PartitionImage },
-  replicas: readonly number[],
-): PartitionTarget {
+function targetOf(context: DecisionContext, subject: Subject, replicas: readonly number[]): PartitionTarget {
+  const { partition } = subject;
   const superseded = without(partition.addingReplicas, replicas);
-  if (superseded.length === 0 || !canDrop(context, { topic, partition }, superseded))
-    return reassignmentTarget(partition, replicas);
+  if (!canDrop(context, subject, superseded)) return reassignmentTarget(partition, replicas);
   const isr = without(partition.isr, superseded);
   return { ...reassignmentTarget({ ...partition, isr }, replicas), isr };
 }
@@ -115,21 +137,27 @@ export function cancelMoves(context: DecisionContext, intentions: BalancerIntent
       const reason =
         whyObsolete(context, intentions, { partition, isResized: resized.has(topic.id) }) ??
         whyTargetUnusable(context, partition);
-      if (reason === undefined || !canDrop(context, { topic, partition }, partition.addingReplicas)) continue;
-      const { addingReplicas } = partition;
-      const replicas = without(partition.replicas, addingReplicas);
-      const target = {
-        replicas,
-        isr: without(partition.isr, addingReplicas),
-        addingReplicas: [],
-        removingReplicas: [],
-      };
-      records.push(must(planChange(context, { topic, partitionId, partition, target, election: 'online' })));
+      if (reason === undefined) continue;
+      const record = cancelMove(context, { topic, partitionId, partition });
+      if (record === undefined) continue;
+      records.push(record);
       reasons.add(reason);
-      if (records.length === 4 * changesPerBatch) return { records, reasons, hasMoves };
+      if (records.length === maxCancellations) return { records, reasons, hasMoves };
     }
   }
   return { records, reasons, hasMoves };
+}
+
+/** Returns undefined if the partition depends on its new replicas. */
+function cancelMove(context: DecisionContext, subject: Subject): PartitionChangeRecord | undefined {
+  const { replicas, isr, addingReplicas } = subject.partition;
+  if (!canDrop(context, subject, addingReplicas)) return undefined;
+  return planSafeChange(context, subject, {
+    replicas: without(replicas, addingReplicas),
+    isr: without(isr, addingReplicas),
+    addingReplicas: [],
+    removingReplicas: [],
+  });
 }
 
 function whyObsolete(
@@ -176,14 +204,13 @@ function latestUsage(
 }
 
 /** Returns true if the partition does not depend on these adding replicas for its committed records. */
-function canDrop(
-  context: DecisionContext,
-  { topic, partition }: { readonly topic: TopicImage; readonly partition: PartitionImage },
-  dropped: readonly number[],
-): boolean {
-  const { leader, replicas, isr, elr, addingReplicas } = partition;
+function canDrop(context: DecisionContext, { topic, partition }: Subject, dropped: readonly number[]): boolean {
+  const { leader, isr, elr } = partition;
   if (leader === noLeader) return false;
   if (!dropped.some((id) => isr.includes(id) || elr.includes(id))) return true;
-  const needed = Math.min(minInSyncReplicas(context, topic.name), replicas.length - addingReplicas.length);
-  return without(isr, dropped).length >= needed;
+  return without(isr, dropped).length >= minIsrOf(context, topic, partition);
+}
+
+function minIsrOf(context: DecisionContext, topic: TopicImage, { replicas, addingReplicas }: PartitionImage): number {
+  return Math.min(minInSyncReplicas(context, topic.name), replicas.length - addingReplicas.length);
 }

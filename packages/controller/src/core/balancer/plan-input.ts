@@ -14,7 +14,7 @@ import type { DecisionContext } from '../decision.ts';
 import { filterEach, without } from '../lists.ts';
 import { noLeader } from '../partition-change.ts';
 import type { SizeReport } from '../storage-reports.ts';
-import { causeOf, diskLimits, type Causes } from './causes.ts';
+import { causeOf, diskLimits, type Causes, type History } from './causes.ts';
 
 export interface PartitionToPlan extends PlanPartition {
   readonly topicId: Uuid;
@@ -27,13 +27,9 @@ export interface PartitionToPlan extends PlanPartition {
 
 export type MovingPartition = PartitionToPlan & { readonly movingFor: MoveCause };
 
-export interface Sources {
+interface Sources extends History {
   readonly causes: Causes;
   readonly reports: ReadonlyMap<number, SizeReport>;
-  /** The `partitionKey` of each partition that the current rebalance has moved. */
-  readonly rebalanced: ReadonlySet<string>;
-  /** The log directories from which the previous plan moved replicas for their disk usage. */
-  readonly shedding: ReadonlySet<Uuid>;
 }
 
 type ProjectedVolume = { -readonly [K in keyof Volume]: Volume[K] };
