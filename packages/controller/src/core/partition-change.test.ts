@@ -1,5 +1,5 @@
 import { zeroUuid, type Uuid } from '@tidelog/base';
-import { changedPartition, type PartitionImage } from '@tidelog/metadata';
+import { changedPartition, ReassignmentCause, type PartitionImage } from '@tidelog/metadata';
 import { describe, expect, it } from 'vitest';
 import { planPartitionChange, type PartitionChangeOptions } from './partition-change.ts';
 
@@ -47,7 +47,41 @@ const offline = { isr: [], leader: -1, lastKnownElr: [2] };
 const replacing = { replicas: [1, 4, 5, 2, 3], addingReplicas: [4, 5], removingReplicas: [2, 3], isr: [4], leader: 4 };
 const caughtUp = { alive: [4, 5], minInSyncReplicas: 3, target: { isr: [4, 5] } };
 
+/** Replica 4 has copied a part of the log, and the last leader is down. */
+const copying = { ...offline, replicas: [4, 1, 2], addingReplicas: [4], removingReplicas: [2] };
+const rebalancing = { ...copying, cause: ReassignmentCause.REBALANCE };
+
 const cases: [string, Scenario, Partial<PartitionImage> | undefined][] = [
+  [
+    "does not elect the balancer's partial copy automatically",
+    { partition: rebalancing, alive: [4], election: 'automatic-unclean' },
+    undefined,
+  ],
+  [
+    "does not elect the balancer's partial copy automatically after the last leader has lost its disk",
+    { partition: { ...rebalancing, lastKnownElr: [4, 1, 2] }, alive: [4], election: 'automatic-unclean' },
+    undefined,
+  ],
+  [
+    "elects the balancer's partial copy on request",
+    { partition: rebalancing, alive: [4], election: 'unclean' },
+    { leader: 4 },
+  ],
+  [
+    "elects the balancer's new replica automatically if it was the last leader",
+    { partition: { ...rebalancing, elr: [2], lastKnownElr: [4] }, alive: [1, 4], election: 'automatic-unclean' },
+    { leader: 4 },
+  ],
+  [
+    "elects a client's partial copy automatically, as Kafka does",
+    { partition: copying, alive: [4], election: 'automatic-unclean' },
+    { leader: 4 },
+  ],
+  [
+    'prefers an out-of-sync replica to a partial copy',
+    { partition: copying, alive: [1, 4], election: 'unclean' },
+    { leader: 1 },
+  ],
   ['keeps a healthy leader', { alive: [1, 2, 3] }, undefined],
   [
     'keeps a healthy leader that is not the preferred leader',

@@ -24,9 +24,10 @@ import { sameMembers, without } from './lists.ts';
  * - `online`: keeps the current leader if possible.
  * - `preferred`: elects the first replica if possible.
  * - `unclean`: elects an out-of-sync replica if no replica with all committed records is available.
+ * - `automatic-unclean`: the same for unclean.leader.election.enable. It never elects the balancer's partial copy.
  * - `handover`: elects a replica with a better `LeaderRank` than the current leader, if there is one.
  */
-export type Election = 'online' | 'preferred' | 'unclean' | 'handover';
+export type Election = 'online' | 'preferred' | 'unclean' | 'automatic-unclean' | 'handover';
 
 /** A replica is elected only if no replica of a lower rank can be. */
 export const LeaderRank = { HEALTHY: 0, CORDONED: 1, DEMOTED: 2 } as const;
@@ -173,7 +174,7 @@ interface Elected {
 }
 
 function electLeader(next: NextState, options: PartitionChangeOptions): Elected {
-  const { partition, target, election, isAcceptableLeader, rankOf, elrEnabled } = options;
+  const { partition, election, isAcceptableLeader, rankOf, elrEnabled } = options;
   const isValid = (id: number): boolean =>
     (next.isr.includes(id) || (elrEnabled && next.isr.length === 0 && next.elr.includes(id))) && isAcceptableLeader(id);
   const best = next.replicas.filter(isValid).sort((a, b) => rankOf(a) - rankOf(b))[0];
@@ -184,12 +185,20 @@ function electLeader(next: NextState, options: PartitionChangeOptions): Elected 
         : (election === 'preferred' || completesBalancerMove(next, options)) && best === next.replicas[0];
     return clean(isValid(partition.leader) && !mayTakeOver ? partition.leader : best);
   }
-  const lastKnown = lastKnownLeader(next, options);
-  if (lastKnown !== undefined) return { leader: lastKnown, unclean: true };
-  const byLoss = [...(target.lastKnownElr ?? partition.lastKnownElr), ...next.replicas];
-  const isReplica = (id: number): boolean => next.replicas.includes(id);
-  const candidate = election === 'unclean' ? byLoss.find((id) => isReplica(id) && isAcceptableLeader(id)) : undefined;
+  const candidate = lastKnownLeader(next, options) ?? outOfSyncLeader(next, options);
   return candidate === undefined ? clean(noLeader) : { leader: candidate, unclean: true };
+}
+
+/** An adding replica can lack most of the log, not just its end, so it comes last unless it was the last leader. */
+function outOfSyncLeader(next: NextState, options: PartitionChangeOptions): number | undefined {
+  const { partition, target, election, isAcceptableLeader } = options;
+  if (election !== 'unclean' && election !== 'automatic-unclean') return undefined;
+  const lastKnownElr = target.lastKnownElr ?? partition.lastKnownElr;
+  const partial = next.adding.filter((id) => !sameList(lastKnownElr, [id]));
+  const byLoss = without([...lastKnownElr, ...next.replicas], partial);
+  const mayElectPartial = election === 'unclean' || partition.cause === undefined;
+  const candidates = mayElectPartial ? [...byLoss, ...partial] : byLoss;
+  return candidates.find((id) => next.replicas.includes(id) && isAcceptableLeader(id));
 }
 
 /** The balancer has chosen the preferred leader too, so the leaders spread as its moves complete. */

@@ -38,7 +38,7 @@ export interface PartitionChangePlan extends BrokerOverride {
   readonly partitionId: number;
   readonly partition: PartitionImage;
   readonly target?: PartitionTarget;
-  /** The election type. Defaults to `unclean` or `online`, according to unclean.leader.election.enable. */
+  /** The election type. Defaults to `automatic-unclean` or `online`, according to unclean.leader.election.enable. */
   readonly election?: Election;
   /** Overrides the topic's current min.insync.replicas. */
   readonly minInSyncReplicas?: number;
@@ -52,7 +52,7 @@ export function planChange(context: DecisionContext, plan: PartitionChangePlan):
     partitionId,
     partition,
     target: plan.target ?? {},
-    election: plan.election ?? (uncleanElectionEnabled(context, topic.name) ? 'unclean' : 'online'),
+    election: plan.election ?? (uncleanElectionEnabled(context, topic.name) ? 'automatic-unclean' : 'online'),
     isAcceptableLeader: (id) => isAcceptableLeader(context, plan, id),
     rankOf: (id) => rankOf(context, plan, id),
     minInSyncReplicas: plan.minInSyncReplicas ?? minInSyncReplicas(context, topic.name),

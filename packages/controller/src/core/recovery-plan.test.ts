@@ -95,3 +95,8 @@ test('a cluster that is restored from volume snapshots stops writing to its buck
     expect.objectContaining({ generation: 2, state: RemoteOwnerState.CLAIMING }),
   );
 });
+
+test('an out-of-sync survivor is preferred to the partial copy of a reassignment', () => {
+  const image = imageWith({ replicas: [1, 4, 2], isr: [2], addingReplicas: [1], removingReplicas: [2] });
+  expect(planRecovery(image, lostMajority, 0).records).toContainEqual(expect.objectContaining({ lastKnownElr: [4] }));
+});

@@ -60,7 +60,7 @@ export function planRecovery(image: MetadataImage, recovery: Recovery, wallNow: 
       const complete = survivors.length === 0 ? partition : completeReplicas(partition, recovery);
       if (survivors.length === 0) lost.push({ topic: topic.name, partition: partitionId });
       if (complete === undefined) outOfSync.push({ topic: topic.name, partition: partitionId });
-      const { isr, elr, lastKnownElr } = complete ?? lastResort(image, survivors, recovery);
+      const { isr, elr, lastKnownElr } = complete ?? lastResort(image, partition, recovery);
       const { elr: _, ...unchanged } = partition;
       records.push({
         ...unchanged,
@@ -103,7 +103,11 @@ function completeReplicas(partition: PartitionImage, recovery: Recovery): Replic
 }
 
 /** Makes one survivor the last known leader, which the controller elects as soon as it is available. */
-function lastResort(image: MetadataImage, survivors: readonly number[], { nodeId }: Recovery): ReplicaSets {
-  const chosen = survivors.includes(nodeId) ? [nodeId] : survivors.slice(0, 1);
+function lastResort(image: MetadataImage, partition: PartitionImage, { nodeId, lostBrokers }: Recovery): ReplicaSets {
+  const survivors = without(partition.replicas, lostBrokers);
+  // An adding replica can lack most of the log.
+  const original = without(survivors, partition.addingReplicas);
+  const candidates = original.length > 0 ? original : survivors;
+  const chosen = candidates.includes(nodeId) ? [nodeId] : candidates.slice(0, 1);
   return isElrEnabled(image) ? { isr: [], elr: [], lastKnownElr: chosen } : { isr: chosen, elr: [], lastKnownElr: [] };
 }
