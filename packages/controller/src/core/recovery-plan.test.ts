@@ -1,12 +1,15 @@
+import { SeededRandom } from '@tidelog/base';
 import {
   initialRemotePointer,
   MetadataDelta,
+  noIntentions,
   RemoteOwnerState,
   type MetadataImage,
   type PartitionRecord,
 } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { planRecovery } from './recovery-plan.ts';
+import { planRestore } from './restore-plan.ts';
 
 const topicId = 'AAAAAAAAAAAAAAAAAAABAA';
 
@@ -99,4 +102,31 @@ test('a cluster that is restored from volume snapshots stops writing to its buck
 test('an out-of-sync survivor is preferred to the partial copy of a reassignment', () => {
   const image = imageWith({ replicas: [1, 4, 2], isr: [2], addingReplicas: [1], removingReplicas: [2] });
   expect(planRecovery(image, lostMajority, 0).records).toContainEqual(expect.objectContaining({ lastKnownElr: [4] }));
+});
+
+test('no broker counts as replaced afterward, and the existing logs may have records that the replicas lack', () => {
+  const delta = new MetadataDelta(imageWith({}));
+  delta.replay({ type: 'balancer', ...noIntentions, lostBrokers: [4], drainingBrokers: [5] });
+  const image = delta.apply({ offset: 3, epoch: 1 });
+  const recovery = new MetadataDelta(image);
+  for (const record of planRecovery(image, lostMajority, 0).records) recovery.replay(record);
+  const recovered = recovery.apply({ offset: 7, epoch: 2 });
+  expect(recovered.balancer).toMatchObject({ lostBrokers: [], drainingBrokers: [5] });
+  expect(recovered.topics.partition(topicId, 0)?.uncleanEpoch).toBe(1007);
+});
+
+test('no broker counts as replaced after a restore either', () => {
+  const delta = new MetadataDelta(imageWith({}));
+  delta.replay({ type: 'balancer', ...noIntentions, lostBrokers: [4] });
+  const { records } = planRestore(delta.apply({ offset: 3, epoch: 1 }), {
+    brokers: [1, 2, 3],
+    features: [],
+    leaderEpoch: 1000,
+    nextProducerId: 1000,
+    recreatedTopics: [],
+    pointerOf: () => initialRemotePointer,
+    extraRecords: [],
+    random: new SeededRandom(1),
+  });
+  expect(records.map(({ type }) => type)).not.toContain('balancer');
 });

@@ -73,9 +73,12 @@ export function planRecovery(image: MetadataImage, recovery: Recovery, wallNow: 
         leader: [partition.leader, ...isr].find((id) => isr.includes(id) && image.cluster.isActive(id)) ?? noLeader,
         leaderEpoch: partition.leaderEpoch + skippedEpochs,
         partitionEpoch: partition.partitionEpoch + skippedEpochs,
+        uncleanEpoch: partition.leaderEpoch + skippedEpochs,
       });
     }
   }
+  // The lost changes may have given those brokers replicas again, so they must not delete their unassigned logs.
+  if (image.balancer.lostBrokers.length > 0) records.push({ type: 'balancer', ...image.balancer, lostBrokers: [] });
   records.push(...revisedRegistrations(image, recovery));
   records.push(raiseSchemaIdFloor(image, wallNow, { generation: (owner?.generation ?? 0) + 1 }));
   return { records, outOfSync, lost };

@@ -11,6 +11,7 @@ import { DeletedRecords } from '../oracle/deleted-records.ts';
 import { describeCluster } from '../oracle/describe-cluster.ts';
 import type { Exempt, Exemption } from '../oracle/exemptions.ts';
 import { PartitionViews } from '../oracle/partition-views.ts';
+import { deletionMessage } from '../oracle/replaced-logs.ts';
 import { ReplicationWatch } from '../oracle/replication-watch.ts';
 import { Scheduler, type Owner } from '../scheduler.ts';
 import { SimObjectStore } from '../tiering/sim-object-store.ts';
@@ -108,6 +109,7 @@ export class SimCluster {
       onEnd: (node) => {
         this.replication.onEnd(node);
         this.views.onEnd(node);
+        this.views.replacedLogs.onEnd(node);
         this.budget.onEnd(node);
       },
     };
@@ -216,6 +218,11 @@ export class SimCluster {
     this.onLine({ ...line, time: this.scheduler.now });
     for (const watcher of this.#logWatchers) watcher(line);
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
+    if (line.message === deletionMessage) {
+      this.views.poll();
+      const violation = this.views.replacedLogs.check(line.node, line.fields);
+      if (violation !== undefined) this.fail(violation);
+    }
     if (line.message === 'ended a hanging transaction') {
       if (this.hasLostRecords) this.exempt('hanging transaction after a loss');
       else this.fail(new Violation('last stable offset stuck', `a transaction hung: ${JSON.stringify(line.fields)}`));

@@ -9,6 +9,7 @@ import type { ClusterState } from '../cluster/cluster-state.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { Violation } from '../violation.ts';
 import { partitionKey } from './partition-key.ts';
+import { ReplacedLogs } from './replaced-logs.ts';
 
 export interface PartitionView {
   readonly topicId: string;
@@ -34,6 +35,7 @@ export class PartitionViews {
    * while the ELR was empty.
    */
   readonly elections = { eligible: 0, lastKnown: 0 };
+  readonly replacedLogs: ReplacedLogs = new ReplacedLogs();
   readonly #cluster: ClusterState;
   readonly #views = new Map<string, PartitionView>();
   readonly #brokerEpochs = new Map<number, number>();
@@ -119,6 +121,7 @@ export class PartitionViews {
 
   #onImage(node: number, image: MetadataImage): void {
     this.#images.set(node, image);
+    this.replacedLogs.onImage(image);
     if (this.#newest === undefined || image.offset > this.#newest.offset) this.#newest = image;
     for (const { id, epoch } of image.cluster.brokers.values()) {
       this.#brokerEpochs.set(id, Math.max(epoch, this.brokerEpoch(id)));

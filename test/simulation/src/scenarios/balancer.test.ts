@@ -5,6 +5,7 @@ import { routeTo, type Kafka } from '@tidelog/client';
 import { AlterBalancer } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { withoutOptionalFeatures } from '../cluster/settings.ts';
+import type { SimNode } from '../cluster/sim-node.ts';
 import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 import { balancerFaults } from '../faults/balancer-faults.ts';
 import { faultsNamed } from '../mutations/mutating.ts';
@@ -89,6 +90,42 @@ test('a pause stops a copy, but not a follower of the same partition that catche
   expect(bytesOn(4)).toBe(copied);
   await setMode('auto');
   await secondsUntil(4, 16 * mebibyte);
+});
+
+test('a replaced broker deletes its old logs, except one that has missed an unclean election', async () => {
+  const cluster = new LinkedCluster(5, { 'replace.lost.replicas.after.ms': '3000', 'min.insync.replicas': '1' });
+  const { sim } = cluster;
+  const kafka = cluster.client('client');
+  const [fourth, fifth] = [must(sim.nodes[3]), must(sim.nodes[4])];
+  const stop = (node: SimNode) => cluster.run(() => new Promise<void>((done) => node.stop(30_000, done)));
+  const topicsOn = (id: number): string[] => {
+    const topics = [...(sim.nodes[0]?.node?.broker?.broker.replicas.image.topics ?? [])];
+    return topics.filter(({ partitions }) => partitions.get(0)?.replicas.includes(id)).map(({ name }) => name);
+  };
+  const producer = kafka.producer();
+  await cluster.run(async () => {
+    await kafka.admin.createTopics({ clean: { assignment: [[1, 5]] }, unclean: { assignment: [[5, 4]] } });
+    for (const topic of ['clean', 'unclean']) await producer.send(topic, { value: 'old' });
+  });
+  // Broker 4 leaves the ISR first, so only an unclean election can make it the leader.
+  await stop(fourth);
+  await stop(fifth);
+  fourth.start();
+  expect(await sim.runUntil(() => fourth.state === 'up', 60_000)).toBe(true);
+  const election = kafka.admin.electLeaders('unclean');
+  const isReplaced = (): boolean => {
+    // The oracle must see the unclean election.
+    sim.views.poll();
+    return topicsOn(5).length === 0;
+  };
+  expect(await sim.runUntil(isReplaced, 60_000)).toBe(true);
+  await election;
+
+  fifth.start();
+  await cluster.run(() => cluster.sleep(10_000));
+  const names = fifth.dataVolumes.flatMap(({ disk, mountPoint }) => disk.list(mountPoint));
+  const oldLogs = names.filter((name) => name.includes('clean')).map((name) => name.replace(/\..*-/, ' '));
+  expect(oldLogs.sort()).toEqual(['clean-0 delete', 'unclean-0 stray']);
 });
 
 test('replicas leave a filling disk, but no more than necessary while their deletion is delayed', async () => {
