@@ -119,7 +119,7 @@ export { isLegalTopicName, topicNameProblem } from './kafka/topic-name.ts';
 export { escapeForTerminals, escapeLine, MultilineError } from './text/terminal-escapes.ts';
 export { mapConcurrently } from './tasks/map-concurrently.ts';
 export { counted } from './text/counted.ts';
-export { failureDomains, rackOfHost } from './kafka/failure-domains.ts';
+export { failureDomains, rackOfHost, withRacksOfHosts } from './kafka/failure-domains.ts';
 export { PartitionMap } from './kafka/partition-map.ts';
 export type { TopicPartition } from './kafka/topic-partition.ts';
 export { version as tidelogVersion } from './version.ts';

@@ -1,4 +1,4 @@
-/** Defines which nodes can fail together, for self-healing and for `tidelog doctor`. */
+/** Defines which nodes can fail together, for replica placement, self-healing and `tidelog doctor`. */
 
 interface Located {
   readonly id: number;
@@ -22,6 +22,12 @@ export function rackOfHost(host: string, brokers: readonly Located[]): string | 
     brokers.filter(({ address }) => address.host === host).map((one) => one.rack),
   );
   return others.length === 0 ? rack : null;
+}
+
+/** Gives each broker without broker.rack the rack that the other brokers on its host have, if there is only one. */
+export function withRacksOfHosts<Broker extends Located>(brokers: readonly Broker[]): Broker[] {
+  const withRack = brokers.filter(({ rack }) => rack);
+  return brokers.map((one) => (one.rack ? one : { ...one, rack: rackOfHost(one.address.host, withRack) }));
 }
 
 function domainsOf({ id, address, rack }: Located): string[] {

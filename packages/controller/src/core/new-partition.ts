@@ -31,12 +31,16 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
  * replicas only if there are too few other brokers. A broker in controlled shutdown counts as fenced. A broker whose
  * disks are all nearly full also counts as fenced, unless every broker is in that state.
  */
-export function placementOf({ image, random }: DecisionContext): Placement {
+export function placementOf({ image, sessions, random }: DecisionContext): Placement {
   const { cluster } = image;
   const brokers = [...cluster.brokers.values()].filter(({ id }) => !isBrokerCordoned(image, id));
   const uncordoned = new Set(brokers.filter((broker) => cluster.isActive(broker.id) && takesReplicas(broker)));
   const isUsable = (broker: (typeof brokers)[number]): boolean =>
     uncordoned.size > 0 ? uncordoned.has(broker) : cluster.isActive(broker.id);
-  const usable = brokers.map((broker) => ({ id: broker.id, rack: broker.rack, fenced: !isUsable(broker) }));
+  const topology = sessions.health.topologyOf(cluster);
+  const usable = brokers.map((broker) => {
+    const { id, rack } = broker;
+    return { id, rack, inferredRack: topology.inferredRackOf(id), fenced: !isUsable(broker) };
+  });
   return new Placement(usable, random);
 }

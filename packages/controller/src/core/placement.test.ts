@@ -11,7 +11,30 @@ function place(usable: readonly UsableBroker[], count: number, replicationFactor
   return Array.from({ length: count }, () => placement.place(replicationFactor));
 }
 
+/** Each letter is the host of one broker without a rack. A capital letter stands for a fenced broker. */
+function onHosts(hosts: string): UsableBroker[] {
+  return Array.from(hosts, (host, id) => {
+    return { id, rack: null, inferredRack: host.toLowerCase(), fenced: host !== host.toLowerCase() };
+  });
+}
+
 describe('placement', () => {
+  it.each([
+    ['aabbcc', 3, ['abc']],
+    ['aaabc', 3, ['abc']],
+    ['aAbbcc', 3, ['abc']],
+    ['abcD', 3, ['abc']],
+    ['aabbccDD', 3, ['abc']],
+    ['aabbCC', 3, ['Cab']],
+    ['aabbCCDD', 3, ['Cab', 'Dab']],
+    ['aaaBB', 2, ['aa']],
+    ['aaaBBCC', 3, ['aaa']],
+    ['aABB', 2, ['Ba']],
+  ])('spreads over the hosts %s, but keeps most of %i replicas unfenced: %j', (hosts, replicationFactor, expected) => {
+    const placed = place(onHosts(hosts), 50, replicationFactor).map((ids) => ids.map((id) => hosts.charAt(id)));
+    expect(new Set(placed.map((letters) => letters.toSorted().join('')))).toEqual(new Set(expected));
+  });
+
   it('puts the replicas of a partition on different racks while there are enough', () => {
     const usable = brokers({ a: [1, 2, 3], b: [4, 5, 6], c: [7, 8, 9] });
     const rackOf = new Map(usable.map(({ id, rack }) => [id, rack]));

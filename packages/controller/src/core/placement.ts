@@ -6,12 +6,17 @@
  *
  * A fenced broker gets a replica only if its rack has no other candidate, and never leads. After each round over the
  * brokers, the order is shuffled so that the same brokers are not always paired.
+ *
+ * An inferred rack must not keep a new partition from accepting writes. It is worth a fenced replica only if no other
+ * rack is left, and a majority of the replicas is unfenced.
  */
-import type { Random } from '@tidelog/base';
+import { getOrCreate, must, type Random } from '@tidelog/base';
 
 export interface UsableBroker {
   readonly id: number;
   readonly rack: string | null;
+  /** The rack that a broker without one is assumed to be in. */
+  readonly inferredRack?: string | undefined;
   readonly fenced: boolean;
 }
 
@@ -21,6 +26,8 @@ export class PlacementError extends Error {
 }
 
 interface Rack {
+  /** True if no broker has declared this rack. */
+  isInferred: boolean;
   readonly unfenced: number[];
   readonly fenced: number[];
   nextUnfenced: number;
@@ -36,22 +43,11 @@ export class Placement {
   #rackAt: number;
   #placed = 0;
 
-  constructor(brokers: Iterable<UsableBroker>, random: Random) {
-    const byRack = new Map<string | null, Rack>();
-    let count = 0;
-    let unfenced = 0;
-    for (const broker of [...brokers].toSorted((a, b) => a.id - b.id)) {
-      count++;
-      let rack = byRack.get(broker.rack);
-      if (rack === undefined)
-        byRack.set(broker.rack, (rack = { unfenced: [], fenced: [], nextUnfenced: 0, nextFenced: 0 }));
-      (broker.fenced ? rack.fenced : rack.unfenced).push(broker.id);
-      if (!broker.fenced) unfenced++;
-    }
+  constructor(brokers: readonly UsableBroker[], random: Random) {
     this.#random = random;
-    this.#racks = [...byRack.values()];
-    this.#brokerCount = count;
-    this.#unfencedCount = unfenced;
+    this.#racks = racksOf(brokers);
+    this.#brokerCount = brokers.length;
+    this.#unfencedCount = brokers.filter(({ fenced }) => !fenced).length;
     this.#rackAt = this.#racks.length > 0 ? random.below(this.#racks.length) : 0;
     for (const rack of this.#racks) {
       if (rack.unfenced.length > 0) rack.nextUnfenced = random.below(rack.unfenced.length);
@@ -67,12 +63,17 @@ export class Placement {
     if (this.#placed > 0 && this.#placed % this.#unfencedCount === 0) this.#shuffle();
     this.#placed++;
     const leaderRack = this.#nextRackWithUnfenced();
-    const leader = this.#racks[leaderRack];
+    const racks = [...this.#racks.slice(leaderRack), ...this.#racks.slice(0, leaderRack)];
+    racks.sort((a, b) => Number(isLastResort(a)) - Number(isLastResort(b)));
+    const leader = must(racks[0]);
     const replicas: number[] = [];
-    if (leader !== undefined) take(leader.unfenced, leader.nextUnfenced++, replicas);
+    take(leader.unfenced, leader.nextUnfenced++, replicas);
     for (let step = 1; replicas.length < replicationFactor; step++) {
-      const rack = this.#racks[(leaderRack + step) % this.#racks.length];
-      if (rack !== undefined) takeFollower(rack, step, replicas);
+      const rack = must(racks[step % racks.length]);
+      if (take(rack.unfenced, rack.nextUnfenced + step - 1, replicas)) continue;
+      const isWorthRack = step < racks.length && replicas.length > replicationFactor / 2;
+      const mayBeFenced = !rack.isInferred || isWorthRack || replicas.length >= this.#unfencedCount;
+      if (mayBeFenced && take(rack.fenced, rack.nextFenced, replicas)) rack.nextFenced++;
     }
     this.#rackAt = (leaderRack + 1) % this.#racks.length;
     return replicas;
@@ -107,14 +108,25 @@ export class Placement {
   }
 }
 
-/**
- * Picks a broker from the rack that is not in `replicas` yet, preferring an unfenced one, and adds it to `replicas`.
- */
-function takeFollower(rack: Rack, step: number, replicas: number[]): void {
-  if (take(rack.unfenced, rack.nextUnfenced + step - 1, replicas)) return;
-  if (take(rack.fenced, rack.nextFenced, replicas)) rack.nextFenced++;
+function racksOf(brokers: readonly UsableBroker[]): Rack[] {
+  // Brokers that each have a host of their own, and no rack, are interchangeable.
+  const isFlat = new Set(brokers.flatMap(({ inferredRack }) => inferredRack ?? [])).size === brokers.length;
+  const racks = new Map<string | undefined, Rack>();
+  for (const { id, rack: declared, inferredRack, fenced } of brokers.toSorted((a, b) => a.id - b.id)) {
+    const rack = getOrCreate(racks, isFlat ? undefined : (declared ?? inferredRack), () => {
+      return { isInferred: true, unfenced: [], fenced: [], nextUnfenced: 0, nextFenced: 0 };
+    });
+    if (declared !== null) rack.isInferred = false;
+    (fenced ? rack.fenced : rack.unfenced).push(id);
+  }
+  return [...racks.values()];
 }
 
+function isLastResort({ isInferred, unfenced }: Rack): boolean {
+  return isInferred && unfenced.length === 0;
+}
+
+/** Adds the first of the brokers from this position on that is not in `replicas` yet, if there is one. */
 function take(brokers: readonly number[], from: number, replicas: number[]): boolean {
   for (let i = 0; i < brokers.length; i++) {
     const id = brokers[(from + i) % brokers.length];

@@ -2,7 +2,7 @@
  * The failure domains to which self-healing can attribute a fault. Each node is such a domain. A host or rack is one
  * only if the brokers outside it share no domain, because two sides alone cannot show which of them is faulty.
  */
-import { failureDomains, getOrCreate, rackOfHost } from '@tidelog/base';
+import { failureDomains, getOrCreate, rackOfHost, withRacksOfHosts } from '@tidelog/base';
 import type { Settings } from '@tidelog/config';
 import { listenerAddress, type BrokerImage, type ClusterImage } from '@tidelog/metadata';
 
@@ -12,6 +12,7 @@ export class Topology {
   readonly #domains: ReadonlyMap<number, readonly string[]>;
   /** The domains of each broker, without those that have all brokers. */
   readonly #brokerDomains: readonly (readonly string[])[];
+  readonly #racks: ReadonlyMap<number, string>;
   readonly #attributable = new Map<number, readonly string[]>();
 
   constructor(cluster: ClusterImage, { nodeId, current }: Settings) {
@@ -26,6 +27,16 @@ export class Topology {
     const own = { id: nodeId, address, rack: current['broker.rack'] ?? rackOfHost(address.host, brokers) };
     this.#domains = failureDomains(cluster.broker(nodeId) === undefined ? [...brokers, own] : brokers);
     this.#brokerDomains = [...failureDomains(brokers).values()];
+    const racks = withRacksOfHosts(brokers).map((one) => [one.id, one.rack ?? `host ${one.address.host}`] as const);
+    this.#racks = new Map(racks);
+  }
+
+  /**
+   * Returns the rack over which replicas are spread for a broker without broker.rack: that of the other brokers on its
+   * host, or else its host. Self-healing does not use it, and clients never see it.
+   */
+  inferredRackOf(brokerId: number): string | undefined {
+    return this.cluster.broker(brokerId)?.rack === null ? this.#racks.get(brokerId) : undefined;
   }
 
   /** Returns the domains that contain all these nodes, or none for an empty list. */

@@ -44,6 +44,8 @@ export interface PartitionView extends PartitionImage {
 
 export interface StartOptions {
   readonly rack?: string | null;
+  /** Defaults to a host of its own. */
+  readonly host?: string;
   /** One for each log directory. They replace the disks of a broker that has run before. */
   readonly volumes?: readonly ModelVolume[];
 }
@@ -115,7 +117,7 @@ export class BalancerHarness extends CoreHarness {
     return this.#usedBytes(target) / target.totalBytes;
   }
 
-  start(brokerId: number, { rack, volumes }: StartOptions = {}): void {
+  start(brokerId: number, { rack, host = `host ${brokerId}`, volumes }: StartOptions = {}): void {
     if (volumes !== undefined || !this.#brokers.has(brokerId)) {
       const disks = (volumes ?? [volume(`disk ${brokerId}`)]).map((one) => [randomUuid(this.random), one] as const);
       const before = this.#brokers.get(brokerId)?.rack ?? null;
@@ -131,7 +133,7 @@ export class BalancerHarness extends CoreHarness {
     const previousBrokerEpoch = volumes === undefined ? this.state.image.cluster.brokerEpoch(brokerId) : -1;
     broker.rack = rack === undefined ? broker.rack : rack;
     broker.isRunning = true;
-    this.register(brokerId, { rack: broker.rack, logDirs: [...broker.volumes.keys()], previousBrokerEpoch });
+    this.register(brokerId, { host, rack: broker.rack, logDirs: [...broker.volumes.keys()], previousBrokerEpoch });
     this.#sendHeartbeat(brokerId, broker);
   }
 

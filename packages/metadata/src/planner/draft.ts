@@ -21,11 +21,15 @@ interface DraftDirectory {
   replicas: number;
 }
 
+/** `declared` ignores the racks that are inferred from the hosts. */
+export type RackKind = 'declared' | 'inferred';
+
 export interface DraftBroker {
   readonly id: number;
   /** The position in `Draft.brokers`. */
   readonly index: number;
-  readonly rack: string | number;
+  /** The broker's rack by each `RackKind`. The broker ID stands for a rack of its own. */
+  readonly racks: Readonly<Record<RackKind, string | number>>;
   readonly state: PlanBrokerState;
   readonly directories: readonly DraftDirectory[];
   /** The number of partitions that this broker shares with each other broker, by index. */
@@ -62,6 +66,8 @@ export interface DraftPartition<P extends PlanPartition = PlanPartition> {
 export interface Demand {
   /** The most replicas of the partition that may already be in the broker's rack. */
   readonly maxRackMates: number;
+  /** The racks to which that limit applies. Defaults to `inferred`, which the cost of a replica always uses. */
+  readonly rackKind?: RackKind;
   /** If true, the replica fills a volume only up to `DiskLimits.fill`. */
   readonly isOptional: boolean;
   /** If set, only these brokers may get a new replica, except for another rack. */
@@ -266,9 +272,10 @@ export function isCandidate({ state }: DraftBroker): boolean {
 }
 
 /** Returns the number of the partition's replicas on other brokers in the broker's rack. */
-export function rackMatesOf({ replicas }: DraftPartition, broker: DraftBroker): number {
+export function rackMatesOf({ replicas }: DraftPartition, broker: DraftBroker, kind: RackKind = 'inferred'): number {
+  const rack = broker.racks[kind];
   let count = 0;
-  for (const other of replicas) if (other.broker !== broker && other.broker.rack === broker.rack) count++;
+  for (const other of replicas) if (other.broker !== broker && other.broker.racks[kind] === rack) count++;
   return count;
 }
 
@@ -288,8 +295,8 @@ function improvesRacks(partition: DraftPartition, broker: DraftBroker, { maxRack
   return rackMatesOf(partition, broker) < maxRackMates;
 }
 
-function isSuitable(partition: DraftPartition, broker: DraftBroker, { maxRackMates }: Demand): boolean {
-  return !hasReplicaOn(partition, broker) && rackMatesOf(partition, broker) <= maxRackMates;
+function isSuitable(partition: DraftPartition, broker: DraftBroker, { maxRackMates, rackKind }: Demand): boolean {
+  return !hasReplicaOn(partition, broker) && rackMatesOf(partition, broker, rackKind) <= maxRackMates;
 }
 
 /** An existing replica keeps its space until its move has completed, so it does not change the peak. */
@@ -308,14 +315,14 @@ function directoryOf({ directories }: DraftBroker, id: Uuid | undefined): DraftD
 }
 
 function draftBroker(
-  { id, rack, state, directories }: PlanBroker,
+  { id, rack, inferredRack, state, directories }: PlanBroker,
   { index, count, volumes }: { index: number; count: number; volumes: Map<Volume, DraftVolume> },
 ): DraftBroker {
   const unlimited = { id: zeroUuid, volume: { totalBytes: Infinity, usedBytes: 0, peakBytes: 0 }, isCordoned: false };
   return {
     id,
     index,
-    rack: rack ?? id,
+    racks: { declared: rack ?? id, inferred: rack ?? inferredRack ?? id },
     state,
     directories: (directories ?? [unlimited]).map(({ volume, ...directory }) => {
       return { ...directory, volume: getOrCreate(volumes, volume, () => ({ ...volume })), replicas: 0 };

@@ -9,6 +9,7 @@ import {
   type DraftPartition,
   type DraftReplica,
   type DraftVolume,
+  type RackKind,
 } from './draft.ts';
 import type { DiskLimits, Move, Plan, PlanInput, PlanPartition, Volume, Wait } from './plan.ts';
 import { orderReplicas } from './replica-order.ts';
@@ -78,7 +79,7 @@ class Planner<P extends PlanPartition> {
       partition.cause = cause;
     }
     while (replicas.length < replicationFactor) {
-      const added = this.#require(partition, { cause }, this.#fewestRackMates(partition));
+      const added = this.#require(partition, { cause }, { maxRackMates: this.#fewestRackMates(partition) });
       if (added === undefined) return;
       this.#draft.insert(partition, replicas.length, added);
     }
@@ -92,9 +93,12 @@ class Planner<P extends PlanPartition> {
       const cause = broker.state === 'lost' ? 'lost-broker' : 'drain';
       if (!this.#checkLeader(partition, cause)) return;
       const leaving = this.#draft.remove(partition, position);
-      const rackMates = rackMatesOf(partition, broker);
-      const maxRackMates = cause === 'drain' ? Math.max(rackMates, this.#fewestRackMates(partition)) : rackMates;
-      const replacement = this.#require(partition, { cause, brokerId: broker.id }, maxRackMates);
+      // A missing replica is worse than two on one host, so its rebuilding does not wait for an inferred rack.
+      const rackKind = partition.input.isr.includes(broker.id) ? 'inferred' : 'declared';
+      const rackMates = rackMatesOf(partition, broker, rackKind);
+      const unavoidable = cause === 'drain' ? this.#fewestRackMates(partition, rackKind) : 0;
+      const racks = { maxRackMates: Math.max(rackMates, unavoidable), rackKind } as const;
+      const replacement = this.#require(partition, { cause, brokerId: broker.id }, racks);
       this.#draft.insert(partition, position, replacement ?? leaving);
     }
   }
@@ -284,9 +288,9 @@ class Planner<P extends PlanPartition> {
   #require(
     partition: DraftPartition<P>,
     purpose: Pick<Wait<P>, 'cause' | 'brokerId'>,
-    maxRackMates: number,
+    racks: Pick<Demand, 'maxRackMates' | 'rackKind'>,
   ): DraftReplica | undefined {
-    const demand: Demand = { maxRackMates, isOptional: false };
+    const demand: Demand = { ...racks, isOptional: false };
     const replica = this.#draft.cheapestReplica(partition, demand);
     if (replica !== undefined) partition.cause ??= purpose.cause;
     else this.#waits.push({ ...purpose, partition: partition.input, ...this.#draft.obstacleOf(partition, demand) });
@@ -298,8 +302,8 @@ class Planner<P extends PlanPartition> {
     return input.leader >= 0;
   }
 
-  #fewestRackMates(partition: DraftPartition<P>): number {
-    return Math.min(...this.#draft.candidatesFor(partition).map((broker) => rackMatesOf(partition, broker)));
+  #fewestRackMates(partition: DraftPartition<P>, kind?: RackKind): number {
+    return Math.min(...this.#draft.candidatesFor(partition).map((broker) => rackMatesOf(partition, broker, kind)));
   }
 
   *#moves(): Steps<Move<P>[]> {

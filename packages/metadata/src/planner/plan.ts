@@ -29,8 +29,9 @@ export type PlanBrokerState = 'available' | 'unavailable' | 'cordoned' | 'draini
 
 export interface PlanBroker {
   readonly id: number;
-  /** A broker without a rack counts as a rack of its own. */
   readonly rack: string | null;
+  /** The rack that a broker without one is assumed to be in. By default, it is a rack of its own. */
+  readonly inferredRack?: string | undefined;
   readonly state: PlanBrokerState;
   /** Defaults to one directory of unlimited size. */
   readonly directories?: readonly PlanDirectory[];

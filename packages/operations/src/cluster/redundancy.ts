@@ -8,7 +8,7 @@ import {
   type RequestTarget,
   type Topic,
 } from '@tidelog/client';
-import { must, type Millis } from '@tidelog/base';
+import { must, withRacksOfHosts, type Millis } from '@tidelog/base';
 import { allBrokersRequest, DescribeCluster, DescribeConfigs } from '@tidelog/protocol';
 import type { NodeReport } from '../health/core/node-report.ts';
 import { dedicatedControllers } from '../health/core/redundancy.ts';
@@ -37,7 +37,7 @@ export async function readRedundancy(kafka: Kafka): Promise<Redundancy> {
   });
   const nodes = [
     ...brokers.map(({ brokerId: id, rack }) => ({ id, rack })),
-    ...(report ? dedicatedControllers(report) : []),
+    ...(report ? [...withRacksOfHosts(report.brokers), ...dedicatedControllers(report)] : []),
   ];
   const racks = new Map(nodes.flatMap(({ id, rack }) => (rack ? [[id, rack] as const] : [])));
   return { quorum, partitions, racks, brokers: brokers.map(({ brokerId }) => brokerId) };

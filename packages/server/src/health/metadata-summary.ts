@@ -7,6 +7,7 @@ import {
   schemaRegistryTopic,
   shareStateTopic,
   transactionTopic,
+  withRacksOfHosts,
   type Steps,
 } from '@tidelog/base';
 import {
@@ -75,7 +76,7 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
     settings['leader.replication.throttled.rate'],
     settings['follower.replication.throttled.rate'],
   );
-  const domains = failureDomains(registeredBrokers(cluster, options.interBrokerListenerName));
+  const domains = failureDomains(withRacksOfHosts(registeredBrokers(cluster, options.interBrokerListenerName)));
   return {
     metadata: {
       internalTopics,

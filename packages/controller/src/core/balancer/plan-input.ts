@@ -47,9 +47,10 @@ export function partitionKey(topicId: Uuid, partition: number): string {
 
 /** Reads the controller's mutable state at once. The steps use only the immutable image. */
 export function planInputOf(context: DecisionContext, sources: Sources): Steps<PlanInput<PartitionToPlan>> {
-  const { image, index, settings } = context;
+  const { image, index, sessions, settings } = context;
   const { causes, reports } = sources;
   const volumes = volumesByDirectory(sources);
+  const topology = sessions.health.topologyOf(image.cluster);
   const ids = new Set([...image.cluster.brokers.keys(), ...index.holders()]);
   const brokers = Array.from(ids, (id): PlanBroker => {
     const { rack = null, cordonedLogDirs = [] } = image.cluster.broker(id) ?? {};
@@ -57,7 +58,7 @@ export function planInputOf(context: DecisionContext, sources: Sources): Steps<P
       const volume = volumes.get(directoryId);
       return volume === undefined ? [] : { id: directoryId, volume, isCordoned: cordonedLogDirs.includes(directoryId) };
     });
-    return { id, rack, state: stateOf(image, causes, id), directories };
+    return { id, rack, inferredRack: topology.inferredRackOf(id), state: stateOf(image, causes, id), directories };
   });
   const input = {
     brokers: brokers.sort((a, b) => a.id - b.id),

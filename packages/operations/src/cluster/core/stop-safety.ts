@@ -16,7 +16,7 @@ export interface Redundancy {
   readonly partitions: readonly ReplicaSet[];
   /** The IDs of the registered brokers, including fenced ones. */
   readonly brokers: readonly number[];
-  /** The known racks, by node ID. A dedicated controller has the rack of a broker on its host. */
+  /** The known racks, by node ID. A node without one has the rack of the brokers on its host. */
   readonly racks: ReadonlyMap<number, string>;
 }
 

@@ -523,6 +523,14 @@ test.each([
   );
 });
 
+test('a controller without a rack counts toward the rack of the other broker on its host', () => {
+  const { brokers } = report(1);
+  const neighbors = [1, 2].map((id) => ({ id: 3 + id, address: addressOf(id), rack: 'east', isFenced: false }));
+  expect(diagnoseNode(report(1, { brokers: [...brokers, ...neighbors] }))).toMatchObject([
+    { cause: 'low-redundancy', problem: expect.stringMatching(/^If rack east fails, .* 2 of 3 controllers/) },
+  ]);
+});
+
 test('an election is a note, unless it lasts or no majority is reachable', () => {
   const closed = { kind: 'connectionRefused' } as const;
   const electing = { leaderId: -1, leaderlessMs: 1500 };

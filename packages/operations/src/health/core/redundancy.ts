@@ -1,5 +1,5 @@
 /** Diagnoses redundancy that is lower than the number of controllers or replicas suggests. */
-import { counted, failureDomains, rackOfHost } from '@tidelog/base';
+import { counted, failureDomains, rackOfHost, withRacksOfHosts } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import type { NodeReport, Peer } from './node-report.ts';
@@ -8,12 +8,13 @@ import { numbered, someOf } from './phrases.ts';
 /** A dedicated controller registers no rack, so it gets that of the brokers on its host, if they have only one. */
 export function dedicatedControllers({ brokers, voters }: NodeReport): (Peer & { readonly rack: string | null })[] {
   const dedicated = voters.filter(({ id }) => !brokers.some((one) => one.id === id));
-  return dedicated.map((one) => ({ ...one, rack: rackOfHost(one.address.host, brokers) }));
+  const located = withRacksOfHosts(brokers);
+  return dedicated.map((one) => ({ ...one, rack: rackOfHost(one.address.host, located) }));
 }
 
 export function redundancyFindings(report: NodeReport): Finding[] {
   const { brokers, voters, metadata } = report;
-  const domains = failureDomains([...brokers, ...dedicatedControllers(report)]);
+  const domains = failureDomains([...withRacksOfHosts(brokers), ...dedicatedControllers(report)]);
   const findings: Finding[] = [];
   const voterIds = voters.map(({ id }) => id);
   for (const [domain, ids] of Map.groupBy(voterIds, (id) => domains.get(id)?.find((one) => one !== `broker ${id}`))) {
