@@ -12,7 +12,10 @@ import {
   type Volume,
 } from './plan.ts';
 
-export type DraftVolume = { -readonly [K in keyof Volume]: Volume[K] };
+export type DraftVolume = { -readonly [K in keyof Volume]: Volume[K] } & {
+  /** The part of `usedBytes` that the replicas take. */
+  logBytes: number;
+};
 
 interface DraftDirectory {
   readonly id: Uuid;
@@ -70,6 +73,8 @@ export interface Demand {
   readonly rackKind?: RackKind;
   /** If true, the replica fills a volume only up to `DiskLimits.fill`. */
   readonly isOptional: boolean;
+  /** If set, the logs on a new replica's volume must stay below this fraction of its size. */
+  readonly maxLogShare?: number;
   /** If set, only these brokers may get a new replica, except for another rack. */
   readonly receivers?: ReadonlySet<DraftBroker> | undefined;
 }
@@ -214,13 +219,13 @@ export class Draft<P extends PlanPartition = PlanPartition> {
   replicaOn(broker: DraftBroker, partition: DraftPartition, demand: Demand): DraftReplica | undefined {
     if (broker.state !== 'available' || !isSuitable(partition, broker, demand)) return undefined;
     const original = partition.original.find((replica) => replica.broker === broker);
-    if (original !== undefined) return this.#mayFill(partition, original, demand) ? original : undefined;
+    if (original !== undefined) return this.#mayFill(partition, original.directory, demand) ? original : undefined;
     const mayReceive = demand.receivers?.has(broker) !== false || improvesRacks(partition, broker, demand);
     if (!mayReceive || broker.replicas >= this.#maxReplicas) return undefined;
     const { bytes } = partition.input;
     let best: DraftDirectory | undefined;
     for (const directory of broker.directories) {
-      const fits = this.admits(directory, bytes) && this.#mayFill(partition, { broker, directory }, demand);
+      const fits = this.admits(directory, bytes) && this.#mayFill(partition, directory, demand);
       if (directory.isCordoned || !fits) continue;
       if (best === undefined || this.#rankOf(directory, bytes) < this.#rankOf(best, bytes)) best = directory;
     }
@@ -240,10 +245,10 @@ export class Draft<P extends PlanPartition = PlanPartition> {
     return usage > this.limits.fill ? usage * aboveAnyCount : replicas;
   }
 
-  /** A replica that gives the partition another rack is worth more than the space above `fill`. */
-  #mayFill(partition: DraftPartition, { broker, directory }: Omit<DraftReplica, 'isNew'>, demand: Demand): boolean {
-    if (!demand.isOptional || improvesRacks(partition, broker, demand)) return true;
-    return !this.#exceedsFill(partition, directory);
+  #mayFill(partition: DraftPartition, directory: DraftDirectory | undefined, demand: Demand): boolean {
+    if (directory === undefined || !demand.isOptional) return true;
+    const isWithinShare = logShareWith(directory.volume, partition.input.bytes) < (demand.maxLogShare ?? Infinity);
+    return isWithinShare && !this.#exceedsFill(partition, directory);
   }
 
   /** A replica that stays within a volume does not fill it, unless that volume must get emptier. */
@@ -257,7 +262,10 @@ export class Draft<P extends PlanPartition = PlanPartition> {
   #count({ input, topic, replicas }: DraftPartition, { broker, directory }: DraftReplica, change: 1 | -1): void {
     broker.replicas += change;
     broker.bytes += change * input.bytes;
-    if (directory !== undefined) directory.replicas += change;
+    if (directory !== undefined) {
+      directory.replicas += change;
+      directory.volume.logBytes += change * input.bytes;
+    }
     increase(topic.replicasOn, broker.index, change);
     for (const other of replicas) {
       increase(broker.shared, other.broker.index, change);
@@ -281,6 +289,10 @@ export function rackMatesOf({ replicas }: DraftPartition, broker: DraftBroker, k
 
 export function usageWith({ usedBytes, totalBytes }: Volume, bytes: number): number {
   return (usedBytes + bytes) / totalBytes;
+}
+
+export function logShareWith({ logBytes, totalBytes }: DraftVolume, bytes: number): number {
+  return (logBytes + bytes) / totalBytes;
 }
 
 export function increase(counts: Int32Array, index: number, change: number): void {
@@ -325,7 +337,7 @@ function draftBroker(
     racks: { declared: rack ?? id, inferred: rack ?? inferredRack ?? id },
     state,
     directories: (directories ?? [unlimited]).map(({ volume, ...directory }) => {
-      return { ...directory, volume: getOrCreate(volumes, volume, () => ({ ...volume })), replicas: 0 };
+      return { ...directory, volume: getOrCreate(volumes, volume, () => ({ ...volume, logBytes: 0 })), replicas: 0 };
     }),
     shared: new Int32Array(count),
     replicas: 0,

@@ -3,15 +3,17 @@ import { assert, getOrCreate, must, SeededRandom, type Random, type Steps } from
 import { moveCauses, type MoveCause } from '@tidelog/protocol';
 import {
   Draft,
+  logShareWith,
   rackMatesOf,
   usageWith,
   type Demand,
+  type DraftBroker,
   type DraftPartition,
   type DraftReplica,
   type DraftVolume,
   type RackKind,
 } from './draft.ts';
-import type { DiskLimits, Move, Plan, PlanInput, PlanPartition, Volume, Wait } from './plan.ts';
+import type { DiskLimits, FillingDisk, Move, Plan, PlanInput, PlanPartition, Volume, Wait } from './plan.ts';
 import { orderReplicas } from './replica-order.ts';
 
 /** Later passes over the replicas change very little. */
@@ -20,6 +22,8 @@ const maxPasses = 6;
 const negligibleChanges = 0.001;
 /** A smaller gain in cost can be a rounding error. */
 const minGain = 1e-4;
+/** A replica leaves a filling volume only for one on which the logs take this much less of the space. */
+const minShareGap = 0.05;
 /** The conditions for a swap, as fractions of a broker's share of the bytes. */
 const swapLimits = {
   /** Smaller replicas can even out the bytes by moving alone. */
@@ -103,7 +107,7 @@ class Planner<P extends PlanPartition> {
     }
   }
 
-  /** Moves replicas off each volume that is above the `shed` limit, until it is at the `fill` limit. */
+  /** Moves replicas off each volume that is above the `shed` limit, down to the `fill` limit or while that helps. */
   *#shed(): Steps {
     const { shed, fill } = this.#draft.limits;
     const onVolume = new Map<DraftVolume, Position<P>[]>();
@@ -117,31 +121,33 @@ class Planner<P extends PlanPartition> {
       yield;
     }
     for (const [volume, positions] of onVolume) {
-      const brokerId = replicaAt(must(positions[0])).broker.id;
+      const { broker } = replicaAt(must(positions[0]));
+      const otherShare = usageWith(volume, 0) - logShareWith(volume, 0);
       // Prefer a replica of about the size that must leave, to copy neither too many replicas nor too many bytes.
       const excessBytes = volume.usedBytes - fill * volume.totalBytes;
       const misfitOf = (one: Position<P>): number => Math.abs(one.partition.input.bytes - excessBytes);
       const movable = positions.filter((one) => one.partition.input.bytes > 0 && isMovable(one.partition.input));
       for (const one of movable.sort((a, b) => misfitOf(a) - misfitOf(b))) {
-        if (usageWith(volume, 0) <= fill) break;
-        if (one.partition.input.isManual !== true) this.#moveOffVolume(one);
+        if (usageWith(volume, 0) <= fill || otherShare > shed) break;
+        if (one.partition.input.isManual !== true) this.#moveOffVolume(one, volume);
         yield;
       }
-      if (usageWith(volume, 0) > shed) this.#waits.push({ cause: 'disk-usage', obstacle: 'disk-space', brokerId });
+      if (usageWith(volume, 0) <= shed) continue;
+      const disk = fillingDiskOf(broker, volume, fill);
+      this.#waits.push({ cause: 'disk-usage', obstacle: 'disk-space', brokerId: broker.id, disk });
     }
   }
 
-  #moveOffVolume({ partition, position }: Position<P>): void {
+  /**
+   * Other files come and go, and the replicas must not follow them. A move therefore has to even out the space that the
+   * logs themselves take, so that no later move reverses it.
+   */
+  #moveOffVolume({ partition, position }: Position<P>, volume: DraftVolume): void {
+    const maxLogShare = logShareWith(volume, 0) - minShareGap;
     const current = this.#draft.remove(partition, position);
-    const target = this.#draft.cheapestReplica(partition, demandToReplace(partition, current));
-    // For another rack, a replica could stay on the volume, or fill another one.
-    const volume = target?.directory?.volume;
-    const fits =
-      target !== undefined &&
-      volume !== undefined &&
-      usageWith(volume, partition.input.bytes) <= this.#draft.limits.fill;
-    this.#draft.insert(partition, position, fits ? target : current);
-    if (fits) partition.cause ??= 'disk-usage';
+    const target = this.#draft.cheapestReplica(partition, { ...demandToReplace(partition, current), maxLogShare });
+    this.#draft.insert(partition, position, target ?? current);
+    if (target !== undefined) partition.cause ??= 'disk-usage';
   }
 
   /**
@@ -154,7 +160,9 @@ class Planner<P extends PlanPartition> {
     const random = new SeededRandom(0);
     for (const partition of this.#partitions) {
       for (const [position, { broker, isNew }] of partition.replicas.entries()) {
-        const mayMove = isNew || (broker.state === 'available' && this.#mayRebalance(partition.input));
+        // Another target could be one that does not help the filling volume.
+        const mayRedirect = partition.cause !== 'disk-usage';
+        const mayMove = isNew ? mayRedirect : broker.state === 'available' && this.#mayRebalance(partition.input);
         if (mayMove) insertAtRandom(positions, { partition, position }, random);
       }
       yield;
@@ -263,7 +271,7 @@ class Planner<P extends PlanPartition> {
       if (broker.state !== 'available' || partition.replicas[position]?.broker !== broker) continue;
       const rackMates = rackMatesOf(partition, broker);
       if (rackMates === 0 || this.#fewestRackMates(partition) >= rackMates) continue;
-      const blocked = this.#draft.obstacleOf(partition, { maxRackMates: rackMates - 1, isOptional: false });
+      const blocked = this.#draft.obstacleOf(partition, { maxRackMates: rackMates - 1, isOptional: true });
       if (blocked.obstacle === 'disk-space')
         this.#waits.push({ cause: 'rebalance', partition: partition.input, ...blocked });
       return;
@@ -336,6 +344,13 @@ function replicaAt({ partition, position }: Position<PlanPartition>): DraftRepli
 
 function demandToReplace(partition: DraftPartition, replica: DraftReplica, receivers?: Demand['receivers']): Demand {
   return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true, receivers };
+}
+
+function fillingDiskOf({ directories }: DraftBroker, volume: DraftVolume, fill: number): FillingDisk {
+  return {
+    filledBy: volume.logBytes > volume.usedBytes / 2 ? 'replicas' : 'other-files',
+    hasSpareDirectory: directories.some((one) => !one.isCordoned && usageWith(one.volume, 0) < fill),
+  };
 }
 
 /** Returns true if deleted logs take space that more moves might need. */

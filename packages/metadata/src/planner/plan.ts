@@ -103,10 +103,19 @@ export interface Move<P> {
   readonly newReplicas: ReadonlyMap<number, Uuid>;
 }
 
+export interface FillingDisk {
+  /** What takes most of the used space. */
+  readonly filledBy: 'replicas' | 'other-files';
+  /** True if the broker has a log directory on a disk with space. */
+  readonly hasSpareDirectory: boolean;
+}
+
 export interface Blocked {
   readonly obstacle: Obstacle;
   /** The broker that is unavailable or lacks capacity, or else the one that the replica must leave. */
   readonly brokerId?: number;
+  /** Present if a volume stays above `DiskLimits.shed`. */
+  readonly disk?: FillingDisk;
 }
 
 export interface Wait<P> extends Blocked {

@@ -1,6 +1,6 @@
 /** The texts that explain why a move waits. The log, the CLI, `doctor` and the console all show them. */
 import type { Millis } from '@tidelog/base';
-import type { Blocked } from '@tidelog/metadata/planner';
+import type { Blocked, FillingDisk } from '@tidelog/metadata/planner';
 import type { DescribeBalancer, MoveCause, Obstacle, ResponseOf } from '@tidelog/protocol';
 
 export type ExplainedWait = Readonly<ResponseOf<typeof DescribeBalancer>['waits'][number]>;
@@ -63,7 +63,8 @@ export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
 }
 
 /** Explains an obstacle of single partitions, or of a volume that cannot shed replicas. */
-export function blocked(cause: MoveCause, { obstacle, brokerId = -1 }: Blocked): Explanation {
+export function blocked(cause: MoveCause, { obstacle, brokerId = -1, disk }: Blocked): Explanation {
+  if (disk !== undefined) return { obstacle, needsOperator: true, command: '', message: fillingDisk(brokerId, disk) };
   const command = obstacle === 'racks' || obstacle === 'broker-unavailable' ? drain([brokerId]) : '';
   return { obstacle, needsOperator: obstacle !== 'settling', command, message: messageOf(cause, obstacle, brokerId) };
 }
@@ -95,13 +96,20 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
   }
 }
 
+function fillingDisk(brokerId: number, { filledBy, hasSpareDirectory }: FillingDisk): string {
+  const problem =
+    filledBy === 'other-files'
+      ? "mostly with other programs' files or stray directories, so moving its replicas would not help. Remove those " +
+        'files, or add disk space.'
+      : 'mostly with replicas, and none can move. Other brokers have those partitions, are in the wrong rack, lack ' +
+        'space or store as much, or the assignments are manual. Remove any other files, add disk space or a broker, ' +
+        'or lower the retention.';
+  const move = `tidelog disks move <topic> --broker ${brokerId} --to <path>`;
+  const advice = hasSpareDirectory ? ` Another log directory of the broker has space, which "${move}" can use.` : '';
+  return `A disk of broker ${brokerId} is filling, ${problem}${advice}`;
+}
+
 function diskSpaceMessage(cause: MoveCause, brokerId: number): string {
-  if (cause === 'disk-usage') {
-    return (
-      `A disk of broker ${brokerId} is filling, and no replica on it can move. Other brokers have those partitions, ` +
-      'are in the wrong rack or lack space, or the assignments are manual. Add disk space or a broker.'
-    );
-  }
   const margin = cause === 'rebalance' ? ', below which a rebalance keeps a margin of up to 10 points' : '';
   return (
     `The disks of broker ${brokerId} are too full for more replicas. Free disk space, add a broker, or raise ` +
