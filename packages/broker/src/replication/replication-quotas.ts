@@ -5,14 +5,7 @@
  */
 import { ConfigResourceType, overrideOf, type Settings } from '@tidelog/config';
 import { TokenBucket, WindowedRate, type Clock, type Millis } from '@tidelog/base';
-import {
-  balancerThrottle,
-  isBalancerCopying,
-  resourceOfKey,
-  type MetadataDelta,
-  type MetadataImage,
-  type ReassignmentCause,
-} from '@tidelog/metadata';
+import { isBalancerCopying, resourceOfKey, type MetadataDelta, type MetadataImage } from '@tidelog/metadata';
 import type { Replica } from './replica.ts';
 
 export type ReplicationSide = 'leader' | 'follower';
@@ -69,18 +62,16 @@ export class ReplicationQuotas {
     const { clock, settings } = this.#options;
     const isListed = this.#isListed(side, replica) && !replica.inSyncReplicas.includes(followerId);
     if (isListed && this.#isExceeded(side)) return Infinity;
-    if (this.#causeOfCopy(replica, followerId) === undefined || replica.waitsFor(followerId)) return 0;
+    if (!this.#isBalancerCopy(replica, followerId) || replica.waitsFor(followerId)) return 0;
     if (settings.current['balancer.mode'] === 'paused') return Infinity;
     return this.#balancerBuckets[side].throttleMs(clock.monotonic());
   }
 
   /** Records the bytes that a follower has fetched. Bytes to which no quota applies are ignored. */
   record(side: ReplicationSide, replica: Replica, followerId: number, bytes: number): void {
-    const { clock, settings, image } = this.#options;
-    const cause = this.#causeOfCopy(replica, followerId);
-    if (cause !== undefined) {
-      const rate = balancerThrottle(image().balancer, settings.current, cause);
-      this.#balancerBuckets[side].take(bytes, rate, clock.monotonic());
+    const { clock, settings } = this.#options;
+    if (this.#isBalancerCopy(replica, followerId)) {
+      this.#balancerBuckets[side].take(bytes, settings.current['balancer.throttled.rate'], clock.monotonic());
     }
     if (this.#isListed(side, replica)) this.#measured[side].record(bytes, clock.monotonic());
   }
@@ -98,12 +89,11 @@ export class ReplicationQuotas {
     return throttled !== undefined && (throttled === 'all' || throttled.has(partition));
   }
 
-  /** Returns undefined unless the balancer is copying the partition to the follower. */
-  #causeOfCopy({ topicId, partition, core }: Replica, followerId: number): ReassignmentCause | undefined {
+  #isBalancerCopy({ topicId, partition, core }: Replica, followerId: number): boolean {
     // This spares ordinary replication the lookup in the image.
-    if (core.assignment?.addingReplicas?.includes(followerId) !== true) return undefined;
+    if (core.assignment?.addingReplicas?.includes(followerId) !== true) return false;
     const current = this.#options.image().topics.partition(topicId, partition);
-    return current !== undefined && isBalancerCopying(current, followerId) ? current.cause : undefined;
+    return current !== undefined && isBalancerCopying(current, followerId);
   }
 
   #onTopicConfigs(image: MetadataImage, topic: string): void {

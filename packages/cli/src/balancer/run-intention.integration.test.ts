@@ -52,12 +52,18 @@ async function setMode({ admin }: Kafka, mode: string): Promise<void> {
   await admin.incrementalAlterConfigs([{ resource: { broker: null }, configs: { 'balancer.mode': mode } }]);
 }
 
+async function setRate({ admin }: Kafka, bytesPerSecond: number): Promise<void> {
+  const configs = { 'balancer.throttled.rate': bytesPerSecond };
+  await admin.incrementalAlterConfigs([{ resource: { broker: null }, configs }]);
+}
+
 async function partitionsOf({ admin }: Kafka, topic = 'orders') {
   return must((await admin.describeTopics([topic]))[topic]).partitions;
 }
 
-/** Creates a partition on broker 3 that needs many fetches, so that a throttle of one byte per second holds it. */
+/** Creates a partition on broker 3 that needs many fetches, and a throttle of one byte per second that holds it. */
 async function createLargePartition(cluster: TestCluster, kafka: Kafka): Promise<void> {
+  await setRate(kafka, 1);
   await kafka.admin.createTopics({ orders: { assignment: [[3]] } });
   for (let i = 0; i < 20; i++) await cluster.produce('orders', [{ value: Buffer.alloc(500_000, i) }]);
 }
@@ -72,7 +78,7 @@ test('an interrupted drain continues, and the status commands and doctor show it
   await eventually(() => run(cluster, 'balancer status')).toContain('No replicas need to move.');
 
   const others = process.listeners('SIGINT');
-  const draining = run(cluster, 'brokers drain 3 --throttle 1');
+  const draining = run(cluster, 'brokers drain 3');
   await eventually(() => isMoving(kafka)).toBe(true);
   must(process.listeners('SIGINT').find((listener) => !others.includes(listener)))('SIGINT');
   expect(await draining).toContain('The request remains, and the controller continues');
@@ -84,8 +90,9 @@ test('an interrupted drain continues, and the status commands and doctor show it
     expect.stringMatching(/^info .*\(drain\): 1 partition/),
   );
 
-  expect(await run(cluster, 'brokers drain 3 --no-wait --throttle 1GB')).toContain('has stored the request');
+  expect(await run(cluster, 'brokers drain 3 --no-wait')).toContain('has stored the request');
   expect(process.exitCode).toBe(undefined);
+  await setRate(kafka, 1e9);
   await eventually(() => balancerFindings(cluster)).toEqual([
     expect.stringMatching(/^info drained-broker: .*unregister --id 3.*--broker 3 --delete-config.*brokers rebalance/),
   ]);
@@ -95,13 +102,12 @@ test('a command follows its request across a controller failover', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
   await createLargePartition(cluster, kafka);
-  const altering = run(cluster, 'topics alter orders -r 3 --throttle 1 --json');
+  const altering = run(cluster, 'topics alter orders -r 3 --json');
   await eventually(() => isMoving(kafka)).toBe(true);
   const controller = must(cluster.controllerId);
   cluster.kill(controller);
   await cluster.restart(controller);
-  const replicationFactors = [{ topic: 'orders', replicationFactor: 3 }];
-  await alterBalancer(kafka.cluster, { replicationFactors, throttle: 1e9 });
+  await setRate(kafka, 1e9);
   expect(JSON.parse(await altering)).toEqual({ state: 'completed', moved: 1, left: 0, reasons: [] });
   await eventually(() => partitionsOf(kafka)).toMatchObject([{ inSyncReplicas: { length: 3 } }]);
 });
@@ -110,7 +116,7 @@ test('a drain reports that its cordon was removed', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
   await createLargePartition(cluster, kafka);
-  const draining = run(cluster, 'brokers drain 3 --throttle 1');
+  const draining = run(cluster, 'brokers drain 3');
   await eventually(() => isMoving(kafka)).toBe(true);
   await kafka.admin.incrementalAlterConfigs([{ resource: { broker: 3 }, configs: { 'cordoned.log.dirs': null } }]);
   expect(await draining).toBe('The request was canceled after 0 partitions had been reassigned.');
@@ -130,7 +136,7 @@ test('the health reports omit paused moves, so that they do not count as stuck',
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
   await createLargePartition(cluster, kafka);
-  await alterBalancer(kafka.cluster, { drainBrokers: [3], throttle: 1 });
+  await alterBalancer(kafka.cluster, { drainBrokers: [3] });
   const reported = async () => (await readReport(kafka.cluster)).report?.reassignments;
   await eventually(reported).toHaveLength(1);
   await setMode(kafka, 'paused');

@@ -23,12 +23,10 @@ import { printLines } from '../support/escaped-console.ts';
 import { printJson } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
-import { byteCount } from '../support/units.ts';
 import { printPlan } from './plan-output.ts';
 
 export interface IntentionFlags extends CommonFlags {
   readonly dryRun?: boolean;
-  readonly throttle?: string;
   readonly wait: boolean;
   readonly stallTimeout: string;
 }
@@ -64,14 +62,11 @@ const logIntervalMs = 10_000;
 const followUp = 'Follow it with "tidelog balancer status", or cancel it with "tidelog reassign cancel --all".';
 
 export function withIntentionOptions(command: Command, examples: string): Command {
-  const note = 'The controller moves the replicas, and continues if you interrupt the command. It needs Tidelog.';
+  const note =
+    'The controller moves the replicas, and continues if you interrupt the command. It needs Tidelog.\n' +
+    'The dynamic setting balancer.throttled.rate limits the bytes per second and broker.';
   return command
     .option('--dry-run', 'print the planned reassignments without executing them')
-    .option(
-      '--throttle <bytes>',
-      'bytes per second and broker, such as 50MB (default: balancer.throttled.rate)',
-      byteCount,
-    )
     .option('--no-wait', 'exit once the controller has stored the request')
     .option('--stall-timeout <seconds>', 'fail if the moves need an operator for this long', wholeNumber, '300')
     .addHelpText('after', `\nExamples:${examples}\n\n${note}`);
@@ -88,7 +83,7 @@ export async function runIntention(
   intention: Intention,
 ): Promise<Outcome | undefined> {
   const { cluster } = kafka;
-  const request = { ...intention.request, throttle: Number(flags.throttle ?? 0) };
+  const { request } = intention;
   const before = await describeBalancer(cluster);
   const plan = await previewBalancer(cluster, request);
   const warnings = (await intention.warnings?.(before)) ?? [];

@@ -57,7 +57,7 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
     expect([from.includes(2), to.includes(2), to.length, cause]).toEqual([true, false, 3, 'drain']);
   }
 
-  const output = await run(addBrokers, 'brokers', 'drain', '2', '--throttle', '10000000', ...at);
+  const output = await run(addBrokers, 'brokers', 'drain', '2', ...at);
   expect(output).toContain('Broker 2 has no replicas left and is cordoned, so it will not be assigned new ones.');
   expect(output).toContain('tidelog cluster unregister --id 2');
   await run(addTopics, 'topics', 'create', 'later', ...create, ...at);
@@ -131,12 +131,12 @@ test('a cluster grows from one broker to three with topics alter and brokers reb
   await addBroker(3);
   expect(await run(addBrokers, 'brokers', 'rebalance', '--dry-run', ...at)).toContain('copy 6 replicas');
   expect((await loads())[2]).toBe('leads 0 of 0');
-  await run(addBrokers, 'brokers', 'rebalance', '--throttle', '10MB', ...at);
+  await run(addBrokers, 'brokers', 'rebalance', ...at);
   await eventually(loads).toEqual(['leads 3 of 6', 'leads 3 of 6', 'leads 3 of 6']);
   await eventually(doctor).not.toContain('empty-broker');
   expect(await run(addBrokers, 'brokers', 'rebalance', ...at)).toContain('; 0 partitions reassigned');
 
-  await run(addTopics, 'topics', 'alter', '--all', '-r', '1', '--throttle', '10MB', ...at);
+  await run(addTopics, 'topics', 'alter', '--all', '-r', '1', ...at);
   await eventually(loads).toEqual(['leads 3 of 3', 'leads 3 of 3', 'leads 3 of 3']);
   await eventually(() => run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
   await eventually(() => run(addConfigs, 'configs', 'describe', '--broker', '1', ...at)).not.toContain('throttled');

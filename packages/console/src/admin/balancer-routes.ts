@@ -1,7 +1,7 @@
 /** Admin API routes that describe the balancer, preview and request a rebalance, and cancel the balancer's requests. */
 import type { Cluster } from '@tidelog/client';
 import { alterBalancer, describeBalancer, previewBalancer, type Visibility } from '@tidelog/operations';
-import { BalancerView, NewRebalance, PlanPreview, type BalancerWait } from '@tidelog/operations/views';
+import { BalancerView, PlanPreview, type BalancerWait } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
@@ -26,14 +26,10 @@ export function addBalancerRoutes(app: FastifyInstance, { kafka, health, viewerO
       }),
   );
   const alterCluster = { needs: 'ALTER CLUSTER', response: emptyResponse } as const;
-  app.post<{ Body: NewRebalance }>(
-    '/rebalance',
-    describe({ ...alterCluster, summary: 'Request a broker rebalance', audit: 'body', body: NewRebalance }),
-    async ({ body: { throttle = 0 } }) => {
-      await alterBalancer(cluster, { rebalance: true, throttle });
-      return {};
-    },
-  );
+  app.post('/rebalance', describe({ ...alterCluster, summary: 'Request a broker rebalance' }), async () => {
+    await alterBalancer(cluster, { rebalance: true });
+    return {};
+  });
   app.delete(
     '/balancer/requests',
     describe({ ...alterCluster, summary: 'Cancel all drains, rebalances and replication factor changes' }),

@@ -116,7 +116,7 @@ test('a rebalance is previewed and runs until nothing is left to move', async ()
     partitions: expect.toSatisfy((count) => Number(count) > 0),
     waits: [],
   });
-  expect(await send('POST', '/rebalance', { throttle: 50_000_000 })).toBe(200);
+  expect(await send('POST', '/rebalance')).toBe(200);
   await eventually('/balancer').toMatchObject({ isRebalanceRequested: false, totals: [], waits: [] });
   await eventually('/rebalance/plan').toMatchObject({ partitions: 0, inProgress: 0 });
 });
@@ -125,7 +125,7 @@ test('while a broker is down, transactions are not reported as hanging, and a re
   await hang('unsure');
   await cluster.stop(3);
   await eventually('/transactions').toMatchObject({ open: [{ state: 'Unknown' }], areCoordinatorsAvailable: false });
-  expect(await send('POST', '/rebalance', {})).toBe(200);
+  expect(await send('POST', '/rebalance')).toBe(200);
   await eventually('/balancer').toMatchObject({
     waits: expect.arrayContaining([expect.objectContaining({ cause: 'rebalance', obstacle: 'broker-unavailable' })]),
   });

@@ -60,7 +60,6 @@ const noRequest: AlterBalancerRequest = {
   rebalance: false,
   replicationFactors: [],
   growTo: 0,
-  throttle: 0,
 };
 
 export function volume(name: string, totalBytes = 2 ** 50, foreignBytes = 0): ModelVolume {

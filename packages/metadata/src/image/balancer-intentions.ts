@@ -1,5 +1,4 @@
 /** The work that the balancer has to do, and the cause that a partition records for its reassignment. */
-import type { BrokerSettings } from '@tidelog/config';
 import { ReassignmentCause, type BalancerRecord, type ContentOf } from '../metadata-record.ts';
 import type { PartitionImage } from './topics-image.ts';
 
@@ -12,22 +11,8 @@ export const noIntentions: BalancerIntentions = {
   isRebalanceRequested: false,
   replicationFactors: [],
   minInsyncReplicas: 0,
-  throttle: 0,
   cancellations: 0,
 };
-
-/**
- * Returns the bytes per second at which each broker may send, and receive, the balancer's new replicas. The throttle
- * of a request does not slow a repair.
- */
-export function balancerThrottle(
-  { throttle }: BalancerIntentions,
-  settings: BrokerSettings,
-  cause?: ReassignmentCause,
-): number {
-  const isRepair = cause === ReassignmentCause.LOST_BROKER || cause === ReassignmentCause.DISK_USAGE;
-  return throttle > 0 && !isRepair ? throttle : settings['balancer.throttled.rate'];
-}
 
 export function isReassigning(partition: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>): boolean {
   return partition.addingReplicas.length > 0 || partition.removingReplicas.length > 0;

@@ -56,17 +56,3 @@ export const PlanPreview = Type.Object({
   waits: Type.Array(BalancerWait),
 });
 export type PlanPreview = Shape<typeof PlanPreview>;
-
-export const NewRebalance = Type.Object(
-  {
-    throttle: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        maximum: Number.MAX_SAFE_INTEGER,
-        description: 'Bytes per second and broker. The default is balancer.throttled.rate',
-      }),
-    ),
-  },
-  { additionalProperties: false },
-);
-export type NewRebalance = Shape<typeof NewRebalance>;

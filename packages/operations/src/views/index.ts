@@ -1,5 +1,5 @@
 /** JSON Schemas and types of the cluster views that the admin API and the CLI return. */
-export { BalancerView, NewRebalance, PlanPreview, type BalancerWait, type BalancerWork } from './balancer.ts';
+export { BalancerView, PlanPreview, type BalancerWait, type BalancerWork } from './balancer.ts';
 export {
   ClusterView,
   LogDirectory,

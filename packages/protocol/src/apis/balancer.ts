@@ -64,7 +64,7 @@ export const DescribeBalancer = api('DescribeBalancer', {
     errorMessage: string({ default: '' }),
     // The value of balancer.mode.
     mode: string({ default: '' }),
-    // The limit in bytes per second at which each broker sends and receives new replicas.
+    // The value of balancer.throttled.rate.
     throttle: int64({ default: -1 }),
     // An intention is listed from the commit of its request until its last move has completed.
     drainingBrokers: array(int32()),
@@ -101,8 +101,6 @@ export const AlterBalancer = api('AlterBalancer', {
     replicationFactors: array({ topic: string(), replicationFactor: int32() }),
     // Unless 0, raises all topics to this replication factor, rebalances, and then raises min.insync.replicas.
     growTo: int32({ default: 0 }),
-    // Unless 0, replaces balancer.throttled.rate until no request remains.
-    throttle: int64({ default: 0 }),
   },
   response: {
     errorCode: int16(),

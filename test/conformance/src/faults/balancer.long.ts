@@ -77,13 +77,14 @@ test('a cluster grows from one node to three and six, loses a broker, and shrink
     tidelog cluster unregister --id 6`);
 
   // The low throttle keeps the drain from completing before the failover.
-  const draining = operator.run('tidelog brokers drain 4 5 --throttle 100 --stall-timeout 3600');
+  await operator.run(`${setDefault} --add-config balancer.throttled.rate=100`);
+  const draining = operator.run('tidelog brokers drain 4 5 --stall-timeout 3600');
   await operator.waitFor('tidelog reassign list', 'drain');
   const controller = cluster.node((await kafka.admin.describeMetadataQuorum()).leaderId);
   await controller.signal('SIGKILL');
   await operator.waitFor('tidelog balancer status', 'Requested: drain broker 4');
   await start(controller);
-  await operator.run('tidelog brokers drain 4 5 --throttle 50MB --no-wait');
+  await operator.run(`${setDefault} --delete-config balancer.throttled.rate`);
   expect(await draining).toContain('Broker 5 has no replicas left');
   await operator.waitFor('tidelog brokers can-remove 4 5');
   for (const id of [4, 5]) {

@@ -12,7 +12,8 @@ const drain: Fault = {
     if (brokers <= Math.max(replicationFactor, defaultReplication.replicationFactor)) return false;
     const brokerId = 1 + (cluster.settings.partitions % brokers);
     note(`the operator drains broker ${brokerId}`);
-    admin.alterBalancer({ drainBrokers: [brokerId], throttle: random.next() < 0.5 ? 0 : 2_000_000 });
+    if (random.next() >= 0.5) admin.configureBroker(undefined, 'balancer.throttled.rate', '2000000');
+    admin.alterBalancer({ drainBrokers: [brokerId] });
     if (random.next() < 0.7)
       later(duration(random, 30_000), () => admin.configureBroker(brokerId, 'cordoned.log.dirs', null));
     return true;

@@ -1,7 +1,7 @@
 /** The balancer with real brokers: its faults in a full run, the throttle and a filling disk. */
 import { must } from '@tidelog/base';
 import type { Replicas } from '@tidelog/broker';
-import { routeTo, type Kafka } from '@tidelog/client';
+import { routeTo } from '@tidelog/client';
 import { AlterBalancer } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { withoutOptionalFeatures } from '../cluster/settings.ts';
@@ -48,20 +48,16 @@ async function clusterWithData(replicas: number[]) {
   return { cluster, kafka, write, bytesOn, secondsUntil };
 }
 
-function drain({ cluster }: Kafka, brokerId: number, throttle = 0): Promise<unknown> {
-  return cluster.request(routeTo.controller, AlterBalancer, {
-    drainBrokers: [brokerId],
-    replicationFactors: [],
-    throttle,
-  });
-}
-
 test.each([
-  ['balancer.throttled.rate', 0, 16],
-  ['the throttle of the request', 2 * mebibyte, 4],
-])('a new replica is copied at %s', async (_, throttle, seconds) => {
+  ['its static value', null, 16],
+  ['its dynamic value', 2 * mebibyte, 4],
+])('a new replica is copied at balancer.throttled.rate: %s', async (_, rate, seconds) => {
   const { cluster, kafka, secondsUntil } = await clusterWithData([1, 2]);
-  await cluster.run(() => drain(kafka, 2, throttle));
+  await cluster.run(async () => {
+    const configs = { 'balancer.throttled.rate': rate };
+    await kafka.admin.incrementalAlterConfigs([{ resource: { broker: null }, configs }]);
+    await kafka.cluster.request(routeTo.controller, AlterBalancer, { drainBrokers: [2], replicationFactors: [] });
+  });
   await secondsUntil(3, 1);
   const measured = await secondsUntil(3, 8 * mebibyte);
   // The first response and a second of saved credit are free.

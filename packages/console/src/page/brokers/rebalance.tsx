@@ -2,25 +2,17 @@
 import type { PlanPreview } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { bytesText, countOf, countText } from '../../core/format.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { Waits } from './balancer.tsx';
 
-function changeOf(field: Fields): Change {
-  const throttle = field('throttle') === '' ? undefined : Number(field('throttle')) * 1_000_000;
-  const command = `brokers rebalance${throttle === undefined ? '' : ` --throttle ${throttle}`}`;
-  return { path: '/rebalance', method: 'POST', body: { throttle }, command };
-}
+const change: Change = { path: '/rebalance', method: 'POST', command: 'brokers rebalance' };
 
 export function StartRebalance(): JSX.Element {
   return (
-    <ActionDialog kind="primary" label="Rebalance brokers" submitLabel="Start rebalance" change={changeOf}>
+    <ActionDialog kind="primary" label="Rebalance brokers" submitLabel="Start rebalance" change={() => change}>
       <Plan />
-      <label class="field">
-        Replication throttle per broker (MB/s, empty for balancer.throttled.rate)
-        <input name="throttle" type="number" min={1} />
-      </label>
     </ActionDialog>
   );
 }

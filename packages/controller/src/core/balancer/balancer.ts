@@ -6,7 +6,7 @@
  * It keeps no plan between rounds, so a controller failover loses only its timers.
  */
 import { counted, must, sameList, type LogEvent, type Millis, type Steps, type Uuid } from '@tidelog/base';
-import { balancerThrottle, type BalancerIntentions } from '@tidelog/metadata';
+import type { BalancerIntentions } from '@tidelog/metadata';
 import { planMoves } from '@tidelog/metadata/planner';
 import { ErrorCode, type AlterBalancer, type DescribeBalancer, type ResponseInputOf } from '@tidelog/protocol';
 import { isBrokerCordoned } from '../cordoned-directories.ts';
@@ -82,7 +82,7 @@ export class Balancer {
       errorCode: ErrorCode.NONE,
       ...intentions,
       mode: settings.current['balancer.mode'],
-      throttle: balancerThrottle(intentions, settings.current),
+      throttle: settings.current['balancer.throttled.rate'],
       replicationFactors: intentions.replicationFactors.flatMap(({ topicId, replicas }) => {
         const topic = topics.getById(topicId);
         return topic === undefined ? [] : { topic: topic.name, replicationFactor: replicas };
@@ -190,7 +190,7 @@ export class Balancer {
   #reportOn({ inProgress, remaining }: RoundPlan, { image, settings, now }: DecisionContext): Steps<Report> {
     const isPaused = settings.current['balancer.mode'] === 'paused';
     this.#progress.observe(isPaused ? [] : inProgress, now);
-    const facts = { image, throttle: balancerThrottle(image.balancer, settings.current) };
+    const facts = { image, throttle: settings.current['balancer.throttled.rate'] };
     const explainMove: ExplainMove = (partition) => (isPaused ? paused : this.#progress.explain(partition, facts));
     return reportOf(inProgress, remaining, explainMove);
   }

@@ -57,8 +57,8 @@ export function replacementDelay(offline: readonly number[], delayMs: Millis): E
 export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
   const message =
     `The new replicas on broker ${brokerId} have not come closer to their leaders for a minute. If producers write ` +
-    `more than the limit of ${bytesPerSecond} bytes per second, raise balancer.throttled.rate, or the --throttle of ` +
-    "your command. Otherwise check that broker's log.";
+    `more than the limit of ${bytesPerSecond} bytes per second, raise balancer.throttled.rate. Otherwise check that ` +
+    "broker's log.";
   return { obstacle: 'stalled', message, command: '', needsOperator: true };
 }
 

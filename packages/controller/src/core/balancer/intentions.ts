@@ -36,8 +36,8 @@ export function* withRequest(
   request: AlterBalancerRequest,
 ): Steps<BalancerIntentions | Rejection> {
   const { image, index } = context;
-  const { drainBrokers, growTo, throttle } = request;
-  if (throttle < 0 || growTo < 0) return rejection(ErrorCode.INVALID_REQUEST, 'throttle and growTo must be positive.');
+  const { drainBrokers, growTo } = request;
+  if (growTo < 0) return rejection(ErrorCode.INVALID_REQUEST, 'growTo must not be negative.');
   const unknown = drainBrokers.find((id) => image.cluster.broker(id) === undefined && index.replicasOn(id) === 0);
   if (unknown !== undefined) {
     const registered = [...image.cluster.brokers.keys()].sort((a, b) => a - b).join(', ');
@@ -70,7 +70,6 @@ export function* withRequest(
     replicationFactors: Array.from(factors, ([topicId, replicas]) => ({ topicId, replicas })),
     // With two replicas, a minimum of two would block writes during every restart.
     minInsyncReplicas: growTo >= 3 ? 2 : before.minInsyncReplicas,
-    throttle: throttle > 0 ? throttle : before.throttle,
   };
 }
 
@@ -105,7 +104,6 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
     ({ topicId }) => topics.getById(topicId) !== undefined && resizedTopics?.has(topicId) !== true,
   );
   const isResizing = replicationFactors.length > 0;
-  const hasRequest = isResizing || isRebalanceRequested || drainingBrokers.length > 0;
   const after = {
     ...before,
     drainingBrokers,
@@ -115,7 +113,6 @@ export function planFulfillment(context: DecisionContext, fulfilled: Fulfilled =
     isRebalanceRequested,
     replicationFactors,
     minInsyncReplicas: isResizing ? before.minInsyncReplicas : 0,
-    throttle: hasRequest ? before.throttle : 0,
   };
   if (returned.length === 0 && countOf(after) === countOf(before)) return [];
   const minimums = isResizing ? [] : planMinInsyncReplicas(context, before.minInsyncReplicas);
@@ -129,7 +126,7 @@ function lacksCordon(image: MetadataImage, brokerId: number): boolean {
 
 function countOf(intentions: BalancerIntentions): number {
   const { drainingBrokers, lostBrokers, joiningBrokers, replicationFactors } = intentions;
-  const single = [intentions.isRebalanceRequested, intentions.minInsyncReplicas > 0, intentions.throttle > 0];
+  const single = [intentions.isRebalanceRequested, intentions.minInsyncReplicas > 0];
   const lists = [drainingBrokers, lostBrokers, joiningBrokers, replicationFactors, single.filter(Boolean)];
   return lists.reduce((sum, { length }) => sum + length, 0);
 }
