@@ -59,6 +59,25 @@ test('a controller failover is retried without a warning, unlike a denied reques
   sender.close();
 });
 
+test.each([
+  ['NEW_LEADER_ELECTED', []],
+  ['INELIGIBLE_REPLICA', ['the controller rejected an ISR change']],
+] as const)('the response %s logs %j', async (name, expected) => {
+  const topics = [{ topicId: 't', partitions: [{ partitionIndex: 0, errorCode: ErrorCode[name] }] }];
+  const controller = { send: () => Promise.resolve({ errorCode: ErrorCode.NONE, topics }) };
+  const messages: string[] = [];
+  const log = (_fields: unknown, message: string): void => void messages.push(message);
+  const logger = { ...silentLogger, info: log, warn: log };
+  const deps = { world: createNodeWorld(), logger, metrics: noMetrics, nodeId: 1, brokerEpoch: () => 1 };
+  const sender = new IsrSender({ ...deps, controller: controller as unknown as ControllerChannel });
+  const pending = { before: [], isr: [], leaderEpoch: 0, partitionEpoch: 0, recovering: false };
+  const completion = Promise.withResolvers();
+  const replica = { topicId: 't', partition: 0, core: { leader: { inSync: { pending } } }, submit: completion.resolve };
+  sender.send(replica as unknown as Replica, pending);
+  await completion.promise;
+  expect(messages).toEqual(expected);
+});
+
 test('a proposal is not retried if the leader resigns during its request', async () => {
   const time = new VirtualTime();
   const pending = { before: [], isr: [], leaderEpoch: 0, partitionEpoch: 0, recovering: false };

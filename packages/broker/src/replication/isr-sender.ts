@@ -82,12 +82,14 @@ export class IsrSender {
       const { replica, proposal } = change;
       const result = results.get(`${replica.topicId}:${replica.partition}`);
       const error = result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-      if (error !== ErrorCode.NONE) this.#logRejection(replica, proposal, error);
+      // NEW_LEADER_ELECTED means that the change has completed a reassignment.
+      const isApplied = error === ErrorCode.NONE || error === ErrorCode.NEW_LEADER_ELECTED;
+      if (!isApplied) this.#logRejection(replica, proposal, error);
       if (!definitiveErrors.has(error)) {
         retries.push(change);
         continue;
       }
-      if (error === ErrorCode.NONE) this.#count(proposal);
+      if (isApplied) this.#count(proposal);
       else this.#counters.failed.add();
       const { partitionEpoch = -1 } = result ?? {};
       replica.submit({ type: 'alterIsrCompleted', response: { proposal, error, partitionEpoch } });

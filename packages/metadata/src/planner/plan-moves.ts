@@ -76,7 +76,7 @@ class Planner<P extends PlanPartition> {
     const { input, replicas } = partition;
     const { replicationFactor = replicas.length } = input;
     const cause = 'replication-factor';
-    if (replicationFactor === replicas.length || input.isReassigning === true) return;
+    if (replicationFactor === replicas.length || input.reassignedBy !== undefined) return;
     if (!this.#checkLeader(partition, cause)) return;
     while (replicas.length > replicationFactor) {
       this.#draft.remove(partition, mostDispensable(partition));
@@ -91,6 +91,7 @@ class Planner<P extends PlanPartition> {
 
   /** Moves the partition's replicas off lost and draining brokers. */
   #evacuate(partition: DraftPartition<P>): void {
+    if (partition.input.reassignedBy === 'client') return;
     for (let position = 0; position < partition.replicas.length; position++) {
       const { broker } = must(partition.replicas[position]);
       if (broker.state !== 'lost' && broker.state !== 'draining') continue;
@@ -252,7 +253,7 @@ class Planner<P extends PlanPartition> {
     const cause = 'rebalance';
     let isStill = true;
     for (const partition of this.#partitions) {
-      if (partition.input.isReassigning === true || partition.replicas.some(({ isNew }) => isNew)) isStill = false;
+      if (partition.input.reassignedBy !== undefined || partition.replicas.some(({ isNew }) => isNew)) isStill = false;
       else if (this.#mayRebalance(partition.input)) this.#checkRacks(partition);
       yield;
     }
@@ -358,8 +359,8 @@ function isFreeingSpace({ usedBytes, peakBytes, totalBytes }: Volume, { fill }: 
   return peakBytes > usedBytes && peakBytes / totalBytes > fill;
 }
 
-function isMovable({ leader, isReassigning }: PlanPartition): boolean {
-  return leader >= 0 && isReassigning !== true;
+function isMovable({ leader, reassignedBy }: PlanPartition): boolean {
+  return leader >= 0 && reassignedBy === undefined;
 }
 
 /** Returns the position of the replica that a lower replication factor removes first. */

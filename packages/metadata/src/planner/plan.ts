@@ -52,8 +52,11 @@ export interface PlanPartition {
   /** Defaults to the current number of replicas. */
   readonly replicationFactor?: number | undefined;
   readonly isManual?: boolean | undefined;
-  /** True during a reassignment. The partition then changes only for a draining or lost broker. */
-  readonly isReassigning?: boolean;
+  /**
+   * The origin of the reassignment in progress. The plan redirects the balancer's own for a draining or lost broker,
+   * and never changes a client's.
+   */
+  readonly reassignedBy?: 'balancer' | 'client' | undefined;
   /** True if this rebalance has already moved the partition. It can then change only the order of its replicas. */
   readonly isRebalanced?: boolean;
 }

@@ -16,6 +16,7 @@ export type Obstacle =
   | 'disk-space'
   | 'replica-limit'
   | 'no-leader'
+  | 'reassignment'
   | 'stalled';
 
 /** The most moves that a response lists. Its totals count all of them. */

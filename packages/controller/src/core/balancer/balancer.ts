@@ -16,17 +16,18 @@ import {
   activeBrokers,
   findCauses,
   findLostBroker,
+  isPaused,
   namesOf,
   rebalanceOf,
   Stability,
   type Causes,
   type History,
 } from './causes.ts';
-import { paused, type ExplainedWait } from './explanations.ts';
+import type { ExplainedWait } from './explanations.ts';
 import { planFulfillment, planReplacement } from './intentions.ts';
 import { cancelMoves } from './moves.ts';
 import { movesInProgress, partitionKey, planInputOf } from './plan-input.ts';
-import { CopyProgress, emptyReport, loadsOf, reportOf, type ExplainMove, type Report } from './report.ts';
+import { CopyProgress, emptyReport, loadsOf, reportOf, type Report, type ReportFacts } from './report.ts';
 import { planRound, startMoves, type RoundPlan } from './round.ts';
 
 type Preview = ResponseInputOf<typeof AlterBalancer>;
@@ -109,10 +110,11 @@ export class Balancer {
       rebalance: rebalanceOf(context, intentions),
     };
     const inputSteps = planInputOf(context, { causes, reports, ...this.#history });
+    const facts = this.#factsOf(context);
     return (function* () {
       const input = yield* inputSteps;
       const plan = yield* planMoves(input);
-      const report = yield* reportOf(yield* movesInProgress(input), plan);
+      const report = yield* reportOf(yield* movesInProgress(input), plan, facts);
       const brokers = yield* loadsOf(input, plan);
       return { errorCode: ErrorCode.NONE, ...report, waits: [...found.waits, ...report.waits], brokers };
     })();
@@ -163,7 +165,9 @@ export class Balancer {
     const plan = yield* inSlices(planning, first);
     const { starting, endsRebalance, resizedTopics } = plan;
     this.#shedding = plan.shedding;
-    this.#publish(yield* inSlices(this.#reportOn(plan, first), first), first.image.balancer);
+    this.#progress.observe(isPaused(first) ? [] : plan.inProgress, first.image, first.now);
+    const report = yield* inSlices(reportOf(plan.inProgress, plan.remaining, this.#factsOf(first)), first);
+    this.#publish(report, first.image.balancer);
 
     let context = yield nothing;
     for (let at = 0; at < starting.length && !isOutdated(first, context); at += changesPerBatch) {
@@ -187,12 +191,13 @@ export class Balancer {
     return { records: planFulfillment(context, { resizedTopics, isRebalanced: true }), events };
   }
 
-  #reportOn({ inProgress, remaining }: RoundPlan, { image, settings, now }: DecisionContext): Steps<Report> {
-    const isPaused = settings.current['balancer.mode'] === 'paused';
-    this.#progress.observe(isPaused ? [] : inProgress, now);
-    const facts = { image, throttle: settings.current['balancer.throttled.rate'] };
-    const explainMove: ExplainMove = (partition) => (isPaused ? paused : this.#progress.explain(partition, facts));
-    return reportOf(inProgress, remaining, explainMove);
+  #factsOf(context: DecisionContext): ReportFacts {
+    return {
+      bytesPerSecond: context.settings.current['balancer.throttled.rate'],
+      mayBeRestarting: (brokerId) => this.#stability.mayBeRestarting(context, brokerId),
+      obstacleOf: (move) =>
+        isPaused(context) ? { obstacle: 'paused' } : this.#progress.obstacleOf(move, context.image),
+    };
   }
 
   #continueRound(context: DecisionContext): PeriodicDecision {
@@ -233,7 +238,7 @@ function* inSlices<Result>(steps: Steps<Result>, { image }: DecisionContext): Ro
 }
 
 /** Returns true if a plan is no longer valid as a whole. `startMove` checks each partition. */
-function isOutdated(planned: DecisionContext, { image, settings }: DecisionContext): boolean {
+function isOutdated(planned: DecisionContext, current: DecisionContext): boolean {
   const { cluster, balancer } = planned.image;
-  return image.cluster !== cluster || image.balancer !== balancer || settings.current['balancer.mode'] === 'paused';
+  return current.image.cluster !== cluster || current.image.balancer !== balancer || isPaused(current);
 }

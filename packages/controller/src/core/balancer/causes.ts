@@ -25,25 +25,24 @@ export function causeOf({ cause }: Pick<PartitionImage, 'cause'>): MoveCause | u
   return cause === undefined ? undefined : causeNames.get(cause);
 }
 
-/** Measures for how long the set of active brokers has not changed, and for how long a broker has been missing. */
+/** Measures for how long the set of active brokers has not changed, and for how long each broker has been unhealthy. */
 export class Stability {
   #epochs: readonly number[] = [];
   #stableSince: Millis;
-  #healthyAt: Millis;
+  #unhealthySince: ReadonlyMap<number, Millis> = new Map();
 
   constructor(now: Millis) {
     this.#stableSince = now;
-    this.#healthyAt = now;
   }
 
   /** Returns true if a broker has started or stopped since the last call. */
-  observe(context: DecisionContext): boolean {
-    const { image, now } = context;
+  observe({ image, index, now }: DecisionContext): boolean {
     const epochs = activeBrokers(image).map((id) => image.cluster.brokerEpoch(id));
     const hasChanged = !sameList(epochs, this.#epochs);
     if (hasChanged) this.#stableSince = now;
     this.#epochs = epochs;
-    if (impairedBrokers(context, image.balancer).length === 0) this.#healthyAt = now;
+    const unhealthy = [...image.cluster.brokers.keys(), ...index.holders()].filter((id) => !isHealthy(image, id));
+    this.#unhealthySince = new Map(unhealthy.map((id) => [id, this.#unhealthySince.get(id) ?? now]));
     return hasChanged;
   }
 
@@ -51,8 +50,13 @@ export class Stability {
     return now - this.#stableSince;
   }
 
-  impairedMs(now: Millis): Millis {
-    return now - this.#healthyAt;
+  unhealthyMs(brokerId: number, now: Millis): Millis {
+    return now - (this.#unhealthySince.get(brokerId) ?? now);
+  }
+
+  /** Returns true if the broker has been unhealthy too briefly to need an operator. */
+  mayBeRestarting({ image, now }: DecisionContext, brokerId: number): boolean {
+    return !isHealthy(image, brokerId) && this.unhealthyMs(brokerId, now) < settleMs;
   }
 }
 
@@ -101,9 +105,9 @@ export function findCauses(
   const { now, settings } = context;
   const mode = settings.current['balancer.mode'];
   const impaired = impairedBrokers(context, intentions);
-  const offline = impaired.filter((id) => !context.image.cluster.isActive(id));
-  const needsOperator = stability.impairedMs(now) >= settleMs;
-  const untilAvailable = impaired.length > 0 ? { ...explain.unavailable(impaired), needsOperator } : undefined;
+  const down = impaired.filter((id) => !stability.mayBeRestarting(context, id));
+  const absence = down.length > 0 ? explain.unavailable(down) : explain.restarting(impaired);
+  const untilAvailable = impaired.length > 0 ? absence : undefined;
   const untilSettled = untilAvailable ?? (stability.stableMs(now) < settleMs ? explain.settling : undefined);
 
   const rebalance = rebalanceOf(context, intentions);
@@ -112,7 +116,8 @@ export function findCauses(
   const mustShed = mode !== 'requested' && (shedding.size > 0 || hasFillingDisk(context));
   const shedsReplicas = mustShed && proceeds('disk-usage', untilSettled);
   // A reboot is not worth a report.
-  if (offline.length > 0 && needsOperator) proceeds('lost-broker', untilLost(context, offline, stability));
+  const offline = down.filter((id) => !context.image.cluster.isActive(id));
+  if (offline.length > 0) proceeds('lost-broker', untilLost(context, offline, stability));
   const causes: Causes = {
     lostBrokers: lostBrokersOf(context, intentions),
     drainingBrokers: intentions.drainingBrokers,
@@ -151,6 +156,14 @@ export function rebalanceOf(
   return joiningBrokers.some((id) => image.cluster.isActive(id)) ? 'automatic' : undefined;
 }
 
+export function isPaused({ settings }: DecisionContext): boolean {
+  return settings.current['balancer.mode'] === 'paused';
+}
+
+export function isHealthy({ cluster }: MetadataImage, brokerId: number): boolean {
+  return cluster.isActive(brokerId) && !cluster.isDemoted(brokerId);
+}
+
 export function activeBrokers({ cluster }: MetadataImage): number[] {
   return [...cluster.brokers.keys()].filter((id) => cluster.isActive(id)).sort((a, b) => a - b);
 }
@@ -169,10 +182,9 @@ function lostBrokersOf(context: DecisionContext, { lostBrokers }: BalancerIntent
 
 /** Returns the brokers that are offline or demoted, and have replicas that are meant to stay. */
 function impairedBrokers(context: DecisionContext, intentions: BalancerIntentions): number[] {
-  const { cluster } = context.image;
   const leaving = [...intentions.drainingBrokers, ...lostBrokersOf(context, intentions)];
   const staying = without(context.index.holders(), leaving);
-  return staying.filter((id) => !cluster.isActive(id) || cluster.isDemoted(id)).sort((a, b) => a - b);
+  return staying.filter((id) => !isHealthy(context.image, id)).sort((a, b) => a - b);
 }
 
 /** Explains why the offline brokers do not count as lost. */
@@ -185,10 +197,10 @@ function untilLost(
   const delayMs = settings.current['replace.lost.replicas.after.ms'];
   if (!replacesLostReplicas(context)) return explain.replacementDisabled(offline);
   if (offline.length > 1) return explain.severalOffline(offline);
-  const isPaused = settings.current['balancer.mode'] === 'paused';
-  if (stability.stableMs(now) >= delayMs) return isPaused ? explain.paused : undefined;
+  if (stability.stableMs(now) >= delayMs) return isPaused(context) ? explain.paused : undefined;
   // Other brokers can restart the delay again and again.
-  return { ...explain.replacementDelay(offline, delayMs), needsOperator: stability.impairedMs(now) > 2 * delayMs };
+  const needsOperator = offline.some((id) => stability.unhealthyMs(id, now) > 2 * delayMs);
+  return { ...explain.replacementDelay(offline, delayMs), needsOperator };
 }
 
 /** Returns true if a volume must shed replicas. Brokers that all share one volume, as on a laptop, gain nothing. */

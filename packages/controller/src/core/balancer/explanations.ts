@@ -33,6 +33,19 @@ export function unavailable(brokerIds: readonly number[]): Explanation {
   return { obstacle: 'broker-unavailable', message, command: drain(brokerIds), needsOperator: true };
 }
 
+export function restarting(brokerIds: readonly number[]): Explanation {
+  const message = `${subject(brokerIds)} offline or demoted, so far for less than a minute. The moves wait.`;
+  return { obstacle: 'broker-unavailable', message, command: '', needsOperator: false };
+}
+
+export function clientReassignment({ isStuck }: { readonly isStuck: boolean }): Explanation {
+  const message = isStuck
+    ? 'A client is reassigning these partitions, which makes no progress. The balancer does not change that ' +
+      'reassignment, so repair its brokers or cancel it with "tidelog reassign cancel".'
+    : 'A client is reassigning these partitions. The balancer continues with them afterward.';
+  return { obstacle: 'reassignment', message, command: '', needsOperator: isStuck };
+}
+
 export function replacementDisabled(offline: readonly number[]): Explanation {
   const message =
     `${subject(offline)} offline, and balancer.mode or replace.lost.replicas.after.ms disables the replacement of ` +
@@ -54,22 +67,22 @@ export function replacementDelay(offline: readonly number[], delayMs: Millis): E
   return { obstacle: 'settling', message, command: drain(offline), needsOperator: false };
 }
 
-export function stalled(brokerId: number, bytesPerSecond: number): Explanation {
-  const message =
-    `The new replicas on broker ${brokerId} have not come closer to their leaders for a minute. If producers write ` +
-    `more than the limit of ${bytesPerSecond} bytes per second, raise balancer.throttled.rate. Otherwise check that ` +
-    "broker's log.";
-  return { obstacle: 'stalled', message, command: '', needsOperator: true };
+export interface WaitFacts {
+  /** The value of balancer.throttled.rate. */
+  readonly bytesPerSecond: number;
+  readonly mayBeRestarting: (brokerId: number) => boolean;
 }
 
 /** Explains an obstacle of single partitions, or of a volume that cannot shed replicas. */
-export function blocked(cause: MoveCause, { obstacle, brokerId = -1, disk }: Blocked): Explanation {
-  if (disk !== undefined) return { obstacle, needsOperator: true, command: '', message: fillingDisk(brokerId, disk) };
+export function blocked(cause: MoveCause, { obstacle, brokerId = -1, disk }: Blocked, facts: WaitFacts): Explanation {
+  if (obstacle === 'paused') return paused;
+  if (obstacle === 'broker-unavailable' && facts.mayBeRestarting(brokerId)) return restarting([brokerId]);
   const command = obstacle === 'racks' || obstacle === 'broker-unavailable' ? drain([brokerId]) : '';
-  return { obstacle, needsOperator: obstacle !== 'settling', command, message: messageOf(cause, obstacle, brokerId) };
+  const message = disk === undefined ? messageOf(cause, { obstacle, brokerId }, facts) : fillingDisk(brokerId, disk);
+  return { obstacle, needsOperator: obstacle !== 'settling', command, message };
 }
 
-function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): string {
+function messageOf(cause: MoveCause, { obstacle, brokerId }: Blocked, { bytesPerSecond }: WaitFacts): string {
   switch (obstacle) {
     case 'too-few-brokers':
       return cause === 'lost-broker'
@@ -82,8 +95,8 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
       );
     case 'broker-unavailable':
       return (
-        `These partitions need broker ${brokerId}, which is offline or demoted. Repair it, or drain it if it will ` +
-        'not return.'
+        `These partitions need broker ${brokerId}, which is offline, demoted or without a working log directory. ` +
+        'Repair it, or drain it if it will not return.'
       );
     case 'settling':
       return `Broker ${brokerId} has yet to free the space of its deleted logs (file.delete.delay.ms).`;
@@ -91,8 +104,18 @@ function messageOf(cause: MoveCause, obstacle: Obstacle, brokerId: number): stri
       return `Broker ${brokerId} has the maximum number of replicas. Raise its memory or add a broker.`;
     case 'no-leader':
       return 'These partitions have no leader to copy from, so they keep their replicas. Start one of their brokers.';
+    case 'stalled':
+      return (
+        `The new replicas on broker ${brokerId} have not come closer to their leaders for a minute. If producers ` +
+        `write more than the limit of ${bytesPerSecond} bytes per second, raise balancer.throttled.rate. Otherwise ` +
+        "check that broker's log."
+      );
     default:
-      return diskSpaceMessage(cause, brokerId);
+      return (
+        `The disks of broker ${brokerId} are too full for more replicas. Free disk space, add a broker, or raise ` +
+        'balancer.max.disk.usage.percent' +
+        (cause === 'rebalance' ? ', below which a rebalance keeps a margin of 10 points.' : '.')
+      );
   }
 }
 
@@ -107,14 +130,6 @@ function fillingDisk(brokerId: number, { filledBy, hasSpareDirectory }: FillingD
   const move = `tidelog disks move <topic> --broker ${brokerId} --to <path>`;
   const advice = hasSpareDirectory ? ` Another log directory of the broker has space, which "${move}" can use.` : '';
   return `A disk of broker ${brokerId} is filling, ${problem}${advice}`;
-}
-
-function diskSpaceMessage(cause: MoveCause, brokerId: number): string {
-  const margin = cause === 'rebalance' ? ', below which a rebalance keeps a margin of up to 10 points' : '';
-  return (
-    `The disks of broker ${brokerId} are too full for more replicas. Free disk space, add a broker, or raise ` +
-    `balancer.max.disk.usage.percent${margin}.`
-  );
 }
 
 function subject(brokerIds: readonly number[]): string {

@@ -3,7 +3,6 @@ import { assert, getOrCreate, must, type Uuid } from '@tidelog/base';
 import {
   changedPartition,
   DirectoryId,
-  isReassigning,
   type BalancerIntentions,
   type PartitionChangeRecord,
   type PartitionImage,
@@ -79,13 +78,22 @@ export function startMove(context: DecisionContext, move: PlannedMove): Partitio
     if (isBrokerCordoned(context.image, brokerId) || usage > diskLimits(context).admit) return undefined;
   }
   const subject = { topic, partitionId, partition };
+  assert(move.partition.reassignedBy !== 'client', "the balancer must not change a client's reassignment");
+  const target = targetOf(context, subject, move.replicas);
+  const cause = causeOfRemoval(context.image.balancer, target.removingReplicas) ?? causeOf(partition) ?? move.cause;
   return planSafeChange(context, subject, {
-    ...targetOf(context, subject, move.replicas),
+    ...target,
     directories,
-    // A redirected move keeps its cause, which still decides whether it is canceled.
-    ...(!isReassigning(partition) && { cause: storedCauses[move.cause] }),
+    cause: storedCauses[cause],
     ...(move.cause === 'rebalance' && { isManual: false }),
   });
+}
+
+/** A move can serve several causes. It records the most urgent one, whose end then cancels it. */
+function causeOfRemoval(intentions: BalancerIntentions, removing: readonly number[] = []): MoveCause | undefined {
+  const undrained = without(removing, intentions.drainingBrokers);
+  if (undrained.some((id) => intentions.lostBrokers.includes(id))) return 'lost-broker';
+  return undrained.length < removing.length ? 'drain' : undefined;
 }
 
 /** Returns undefined if the partition would lose its leader, for example because its other replicas are stopping. */
@@ -168,7 +176,7 @@ function whyObsolete(
   const { removingReplicas } = partition;
   switch (causeOf(partition)) {
     case 'lost-broker':
-      return removingReplicas.every((id) => context.image.cluster.isActive(id)) ? 'no lost replica remains' : undefined;
+      return removingReplicas.some((id) => intentions.lostBrokers.includes(id)) ? undefined : 'no lost replica remains';
     case 'drain':
       return removingReplicas.some((id) => intentions.drainingBrokers.includes(id)) ? undefined : 'the drain has ended';
     case 'replication-factor':

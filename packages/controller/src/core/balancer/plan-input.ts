@@ -14,7 +14,7 @@ import type { DecisionContext } from '../decision.ts';
 import { filterEach, without } from '../lists.ts';
 import { noLeader } from '../partition-change.ts';
 import type { SizeReport } from '../storage-reports.ts';
-import { causeOf, diskLimits, type Causes, type History } from './causes.ts';
+import { causeOf, diskLimits, isHealthy, type Causes, type History } from './causes.ts';
 
 export interface PartitionToPlan extends PlanPartition {
   readonly topicId: Uuid;
@@ -58,7 +58,8 @@ export function planInputOf(context: DecisionContext, sources: Sources): Steps<P
       const volume = volumes.get(directoryId);
       return volume === undefined ? [] : { id: directoryId, volume, isCordoned: cordonedLogDirs.includes(directoryId) };
     });
-    return { id, rack, inferredRack: topology.inferredRackOf(id), state: stateOf(image, causes, id), directories };
+    const state = stateOf(image, causes, { id, directories });
+    return { id, rack, inferredRack: topology.inferredRackOf(id), state, directories };
   });
   const input = {
     brokers: brokers.sort((a, b) => a.id - b.id),
@@ -82,17 +83,22 @@ function movingForOf(
   replicationFactor: number | undefined,
 ): MoveCause | undefined {
   if (!isReassigning(partition)) return undefined;
-  if (partition.removingReplicas.some((id) => causes.lostBrokers.includes(id))) return 'lost-broker';
-  if (partition.removingReplicas.some((id) => causes.drainingBrokers.includes(id))) return 'drain';
+  if (partition.replicas.some((id) => causes.lostBrokers.includes(id))) return 'lost-broker';
+  if (partition.replicas.some((id) => causes.drainingBrokers.includes(id))) return 'drain';
   return replicationFactor === undefined ? causeOf(partition) : 'replication-factor';
 }
 
-function stateOf(image: MetadataImage, causes: Causes, brokerId: number): PlanBrokerState {
+function stateOf(
+  image: MetadataImage,
+  causes: Causes,
+  broker: Pick<PlanBroker, 'id' | 'directories'>,
+): PlanBrokerState {
   const { cluster } = image;
-  if (causes.drainingBrokers.includes(brokerId)) return 'draining';
-  if (causes.lostBrokers.includes(brokerId)) return 'lost';
-  if (cluster.broker(brokerId) === undefined || isBrokerCordoned(image, brokerId)) return 'cordoned';
-  return cluster.isActive(brokerId) && !cluster.isDemoted(brokerId) ? 'available' : 'unavailable';
+  const { id, directories } = broker;
+  if (causes.drainingBrokers.includes(id)) return 'draining';
+  if (causes.lostBrokers.includes(id)) return 'lost';
+  if (cluster.broker(id) === undefined || isBrokerCordoned(image, id)) return 'cordoned';
+  return isHealthy(image, id) && directories?.length !== 0 ? 'available' : 'unavailable';
 }
 
 function volumesByDirectory({ causes, reports, shedding }: Sources): ReadonlyMap<Uuid, ProjectedVolume> {
@@ -159,7 +165,7 @@ function partitionOf(
     leader: isRecovering ? noLeader : partition.leader,
     isr: partition.isr,
     isManual: partition.isManual,
-    isReassigning: isReassigning(partition),
+    ...(isReassigning(partition) && { reassignedBy: partition.cause === undefined ? 'client' : 'balancer' }),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Summarizes a plan and the moves in progress for DescribeBalancer, a dry run and the metrics. */
 import { getOrCreate, must, type Millis, type Steps } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
-import type { Plan, PlanInput } from '@tidelog/metadata/planner';
+import type { Blocked, Plan, PlanInput } from '@tidelog/metadata/planner';
 import { maxListedMoves, type AlterBalancer, type MoveCause, type ResponseOf } from '@tidelog/protocol';
 import { without } from '../lists.ts';
 import { settleMs } from './causes.ts';
@@ -15,13 +15,15 @@ export const emptyReport: Report = { totals: [], moves: [], waits: [] };
 
 const maxListedPartitions = 10;
 
-/** Explains why a move in progress does not complete. Returns undefined if it advances. */
-export type ExplainMove = (partition: MovingPartition) => explain.Explanation | undefined;
+export interface ReportFacts extends explain.WaitFacts {
+  /** Returns what keeps a move in progress from completing, or undefined if it advances. */
+  readonly obstacleOf: (partition: MovingPartition) => Blocked | undefined;
+}
 
 export function* reportOf(
   inProgress: readonly MovingPartition[],
   plan: Plan<PartitionToPlan>,
-  explainMove: ExplainMove = () => undefined,
+  facts: ReportFacts,
 ): Steps<Report> {
   const report = new ReportBuilder();
   // A move that the plan redirects counts only once.
@@ -31,7 +33,7 @@ export function* reportOf(
     const cause = partition.movingFor;
     const move = { from: without(replicas, addingReplicas), to: partition.replicas, bytes: partition.missingBytes };
     report.addMove(partition, { ...move, cause, isStarted: true }, without(addingReplicas, isr).length);
-    const explanation = explainMove(partition);
+    const explanation = explainMove(partition, facts);
     if (explanation !== undefined) report.addWait(cause, explanation, partition);
     yield;
   }
@@ -41,10 +43,17 @@ export function* reportOf(
     yield;
   }
   for (const wait of plan.waits) {
-    report.addWait(wait.cause, explain.blocked(wait.cause, wait), wait.partition);
+    report.addWait(wait.cause, explain.blocked(wait.cause, wait, facts), wait.partition);
     yield;
   }
   return report.build();
+}
+
+function explainMove(partition: MovingPartition, facts: ReportFacts): explain.Explanation | undefined {
+  const obstacle = facts.obstacleOf(partition);
+  const explanation = obstacle && explain.blocked(partition.movingFor, obstacle, facts);
+  if (partition.reassignedBy === 'balancer') return explanation;
+  return explain.clientReassignment({ isStuck: explanation?.needsOperator === true });
 }
 
 /** Returns the load of each broker before and after the plan. The moves in progress count as complete in both. */
@@ -77,39 +86,38 @@ export function* loadsOf(
 export class CopyProgress {
   #copies = new Map<string, { readonly leastMissing: number; readonly advancedAt: Millis }>();
   /** The copies to a broker share one rate limit, so they are reported only if none of them advances. */
-  #advancingBrokers = new Set<number>();
+  #stalledBrokers: ReadonlySet<number> = new Set();
 
-  observe(inProgress: readonly PartitionToPlan[], now: Millis): void {
+  observe(inProgress: readonly PartitionToPlan[], { cluster }: MetadataImage, now: Millis): void {
     const before = this.#copies;
     this.#copies = new Map();
-    this.#advancingBrokers = new Set();
+    const stalled = new Set<number>();
+    const advancing = new Set<number>();
     for (const partition of inProgress) {
       const { image, missingBytes } = partition;
-      // A redirected move starts over.
-      const key = `${partitionKey(partition.topicId, partition.partition)} to ${image.addingReplicas.join()}`;
+      // The measurement starts over after a redirection, an election or the restart of a target.
+      const targets = image.addingReplicas.map((id) => `${id}@${cluster.brokerEpoch(id)}`);
+      const key = [partitionKey(partition.topicId, partition.partition), image.leaderEpoch, ...targets].join();
       const known = before.get(key);
       const hasAdvanced = known === undefined || missingBytes < known.leastMissing;
       const copy = hasAdvanced ? { leastMissing: missingBytes, advancedAt: now } : known;
       this.#copies.set(key, copy);
-      if (now - copy.advancedAt >= settleMs) continue;
-      for (const id of without(image.addingReplicas, image.isr)) this.#advancingBrokers.add(id);
+      const brokers = now - copy.advancedAt >= settleMs ? stalled : advancing;
+      for (const id of without(image.addingReplicas, image.isr)) brokers.add(id);
     }
+    this.#stalledBrokers = new Set(without([...stalled], [...advancing]));
   }
 
-  /** Explains why a move in progress does not complete. Returns undefined if it advances. */
-  explain(
-    partition: MovingPartition,
-    { image, throttle }: { readonly image: MetadataImage; readonly throttle: number },
-  ): explain.Explanation | undefined {
-    const cause = partition.movingFor;
-    if (partition.leader < 0) return explain.blocked(cause, { obstacle: 'no-leader' });
+  /** Returns what keeps a move in progress from completing, or undefined if it advances. */
+  obstacleOf(partition: MovingPartition, { cluster }: MetadataImage): Blocked | undefined {
+    if (partition.leader < 0) return { obstacle: 'no-leader' };
     const copying = without(partition.image.addingReplicas, partition.isr);
     // After the copy, a move can still wait for its other replicas to be in sync.
     const awaited = copying.length > 0 ? copying : without(partition.replicas, partition.isr);
-    const offline = awaited.find((id) => !image.cluster.isActive(id));
-    if (offline !== undefined) return explain.blocked(cause, { obstacle: 'broker-unavailable', brokerId: offline });
-    const stalled = copying.find((id) => !this.#advancingBrokers.has(id));
-    return stalled === undefined ? undefined : explain.stalled(stalled, throttle);
+    const offline = awaited.find((id) => !cluster.isActive(id));
+    if (offline !== undefined) return { obstacle: 'broker-unavailable', brokerId: offline };
+    const stalled = copying.find((id) => this.#stalledBrokers.has(id));
+    return stalled === undefined ? undefined : { obstacle: 'stalled', brokerId: stalled };
   }
 }
 

@@ -65,8 +65,9 @@ function shedDirectoriesOf({ cause, partition, replicas }: PlannedMove): Uuid[] 
 
 function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly MovingPartition[]): Steps<PlannedMove[]> {
   const windows = new CopyWindows();
-  for (const { image, bytes, movingFor } of inProgress) {
-    for (const id of without(image.addingReplicas, image.isr)) windows.add(movingFor, id, bytes);
+  for (const { image, bytes, movingFor, reassignedBy } of inProgress) {
+    const copying = reassignedBy === 'balancer' ? without(image.addingReplicas, image.isr) : [];
+    for (const id of copying) windows.add(movingFor, id, bytes);
     yield;
   }
   return yield* filterEach(moves, ({ cause, newReplicas, partition: { bytes } }) => {
@@ -81,9 +82,9 @@ function* withinWindows(moves: readonly PlannedMove[], inProgress: readonly Movi
 function* resizedTopicsOf(partitions: readonly PartitionToPlan[]): Steps<ReadonlySet<Uuid>> {
   const requested = new Set<Uuid>();
   const unfinished = new Set<Uuid>();
-  for (const { topicId, replicationFactor, replicas, isReassigning } of partitions) {
+  for (const { topicId, replicationFactor, replicas, reassignedBy } of partitions) {
     if (replicationFactor !== undefined) requested.add(topicId);
-    if (replicationFactor !== replicas.length || isReassigning === true) unfinished.add(topicId);
+    if (replicationFactor !== replicas.length || reassignedBy !== undefined) unfinished.add(topicId);
     yield;
   }
   return new Set([...requested].filter((topicId) => !unfinished.has(topicId)));
