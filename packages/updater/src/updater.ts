@@ -8,9 +8,9 @@ import {
   type Configuration,
   type KubeConfig,
   type Middleware,
-  type V1Pod,
 } from '@kubernetes/client-node';
 import { must } from '@tidelog/base';
+import { podOf, templateChangeOf } from './core/observed-state.ts';
 import { planUpdate, type Pod, type PresentPod } from './core/update-plan.ts';
 
 export interface UpdaterOptions {
@@ -28,6 +28,8 @@ export interface UpdateStatus {
 }
 
 const requestTimeoutMs = 10_000;
+const forbidden = 403;
+const notFound = 404;
 
 export class Updater {
   readonly #options: UpdaterOptions;
@@ -54,8 +56,11 @@ export class Updater {
     const { updateRevision } = status;
     const names = Array.from({ length: must(spec?.replicas) }, (_, ordinal) => `${name}-${ordinal}`);
     const pods = await Promise.all(names.map((podName) => this.#readPod(podName, updateRevision)));
+    // An operator's own Role may lack this permission, which only an update without a quorum needs.
+    const request = this.#apps.readNamespacedControllerRevision({ namespace, name: updateRevision });
+    const templateChangedAt = templateChangeOf(await unlessStatus([forbidden, notFound], request));
 
-    const plan = planUpdate(pods, Date.now());
+    const plan = planUpdate({ pods, templateChangedAt }, Date.now());
     if (plan.kind === 'done') return { isDone: true, message: 'all pods are up to date and ready' };
     if (plan.kind === 'wait') return inProgress(`waiting for ${plan.reason}`);
     if (plan.kind === 'delete') {
@@ -68,13 +73,8 @@ export class Updater {
 
   /** Reads each pod by name, because a Role cannot limit a list request to the pods of one StatefulSet. */
   async #readPod(name: string, updateRevision: string): Promise<Pod> {
-    try {
-      const pod = await this.#core.readNamespacedPod({ namespace: this.#options.namespace, name });
-      return podOf(name, pod, updateRevision);
-    } catch (error) {
-      if (error instanceof ApiException && error.code === 404) return { kind: 'absent', name };
-      throw error;
-    }
+    const request = this.#core.readNamespacedPod({ namespace: this.#options.namespace, name });
+    return podOf(name, await unlessStatus([notFound], request), updateRevision);
   }
 
   /** The precondition protects a replacement, which has the same name. */
@@ -106,19 +106,14 @@ function withTimeout(config: KubeConfig): Configuration {
   });
 }
 
-function podOf(name: string, { metadata, status }: V1Pod, updateRevision: string): Pod {
-  const { uid, labels, creationTimestamp, deletionTimestamp } = must(metadata);
-  if (deletionTimestamp !== undefined) return { kind: 'absent', name };
-  // A pod that has not been scheduled has no such condition.
-  const readiness = status?.conditions?.find(({ type }) => type === 'Ready');
-  return {
-    kind: readiness?.status === 'True' ? 'ready' : 'unready',
-    name,
-    uid: must(uid),
-    isOutdated: labels?.['controller-revision-hash'] !== updateRevision,
-    createdAt: must(creationTimestamp).getTime(),
-    since: must(readiness?.lastTransitionTime ?? creationTimestamp).getTime(),
-  };
+/** Resolves with undefined if the request fails with one of these HTTP status codes. */
+async function unlessStatus<Result>(codes: readonly number[], request: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (error instanceof ApiException && codes.includes(error.code)) return undefined;
+    throw error;
+  }
 }
 
 function inProgress(message: string): UpdateStatus {

@@ -15,6 +15,8 @@ kind: Role
 metadata: {{- $metadata | nindent 2 }}
 rules:
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get], resourceNames: [{{ quote $statefulSet }}] }
+  # The name of a revision contains a hash that only Kubernetes computes.
+  - { apiGroups: [apps], resources: [controllerrevisions], verbs: [get] }
   - { apiGroups: [''], resources: [pods], verbs: [get, delete], resourceNames: {{ toJson $pods }} }
   - { apiGroups: [''], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }} }
 ---

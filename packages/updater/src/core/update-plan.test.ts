@@ -8,16 +8,23 @@ const states = {
   oldDown: { kind: 'unready', isOutdated: true, since: now - downAfterMs },
   oldLongDown: { kind: 'unready', isOutdated: true, since: 1 },
   new: { kind: 'ready', isOutdated: false, since: 0 },
-  newStarting: { kind: 'unready', isOutdated: false, since: now, createdAt: now },
-  newDown: { kind: 'unready', isOutdated: false, since: 2, createdAt: 2 },
-  rolledBackDown: { kind: 'unready', isOutdated: false, since: 2, createdAt: 0 },
+  oldCrashing: { kind: 'ready', isOutdated: true, since: 0, restarts: 3 },
+  oldCrashingOften: { kind: 'ready', isOutdated: true, since: 0, restarts: 9 },
+  oldRestarted: { kind: 'ready', isOutdated: true, since: 0, restarts: 2 },
+  newStarting: { kind: 'unready', isOutdated: false, since: now },
+  newDown: { kind: 'unready', isOutdated: false, since: 2 },
   absent: { kind: 'absent' },
 } as const;
 type State = keyof typeof states;
 
+/** Plans for a template that has just changed. */
 function planOf(...given: readonly State[]): string {
-  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, createdAt: 1, ...states[state] }));
-  const plan = planUpdate(pods, now);
+  return planAfterChange(now - 1, given);
+}
+
+function planAfterChange(templateChangedAt: number | undefined, given: readonly State[]): string {
+  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, restarts: 0, ...states[state] }));
+  const plan = planUpdate({ pods, templateChangedAt }, now);
   if (plan.kind === 'done') return 'done';
   if (plan.kind === 'wait') return `wait for ${plan.reason}`;
   const affected = plan.kind === 'delete' ? plan.pods : [plan.pod];
@@ -51,24 +58,41 @@ test('an election, which makes all pods unready, restarts none', () => {
   expect(planOf('oldUnready', 'oldUnready', 'oldUnready')).toMatch(/^wait/);
 });
 
-test('without a quorum, all pods that are down are replaced together', () => {
-  expect(planOf('oldDown', 'oldDown', 'oldDown')).toBe('delete pod-0 pod-1 pod-2');
+test.each<[string, State[], string]>([
+  ['a corrected installation', ['oldDown', 'oldDown', 'oldDown'], 'delete pod-0 pod-1 pod-2'],
+  ['the rollback of one faulty pod', ['newDown', 'newDown', 'oldLongDown'], 'delete pod-2'],
+  ['the rollback of two faulty pods', ['newDown', 'oldDown', 'oldDown'], 'delete pod-1 pod-2'],
+])('a change during an outage replaces the outdated pods together: %s', (_, pods, expected) => {
+  expect(planOf(...pods)).toBe(expected);
 });
 
-test('without a quorum, the update does not wait for a pod that cannot become ready alone', () => {
-  expect(planOf('oldDown', 'absent', 'newStarting')).toBe('delete pod-0');
+test('Kubernetes has timestamps in seconds, so a pod that failed in the second of the change counts as earlier', () => {
+  expect(planAfterChange(states.oldDown.since, ['oldDown', 'oldDown'])).toBe('delete pod-0 pod-1');
 });
 
-test('a template that failed while the quorum worked does not spread when the quorum is lost', () => {
-  expect(planOf('oldDown', 'oldDown', 'newDown')).toMatch(/^wait for the quorum.*"kubectl delete pod pod-0 pod-1"$/);
+test('a change during an outage replaces no pod until all outdated ones are down', () => {
+  expect(planOf('oldDown', 'oldUnready', 'oldDown')).toMatch(/^wait for the quorum.*unready for 30 seconds$/);
 });
 
-test('a rollback replaces the faulty pods that were recreated after the quorum was lost', () => {
-  expect(planOf('rolledBackDown', 'oldDown', 'oldDown')).toBe('delete pod-1 pod-2');
+test.each<[string, number | undefined, State[]]>([
+  ['the quorum was lost after the first pod had failed', 1, ['oldDown', 'oldDown', 'newDown']],
+  ['the faulty pod was deleted during the outage', 1, ['oldDown', 'oldDown', 'newStarting']],
+  ['only one pod was down before the change', 2, ['oldLongDown', 'oldDown', 'newDown']],
+  ['a pod was created after the change', now - 1, ['oldDown', 'oldDown', 'newStarting']],
+  ['a pod is absent', now - 1, ['oldDown', 'oldUnready', 'absent']],
+  ['the time of the change is unknown', undefined, ['oldLongDown', 'oldLongDown', 'newDown']],
+])('without a quorum, the updater waits and prints the command if %s', (_, changedAt, pods) => {
+  expect(planAfterChange(changedAt, pods)).toMatch(/^wait for the quorum.*"kubectl delete pod pod-0 pod-1"$/);
 });
 
-test('a rollback repairs the faulty pod after the quorum was lost', () => {
-  expect(planOf('newStarting', 'newStarting', 'oldLongDown')).toBe('delete pod-2');
+test('with a quorum, the time of the change is not needed', () => {
+  expect(planAfterChange(undefined, ['oldDown', 'old', 'old'])).toBe('delete pod-0');
+});
+
+test('a pod that crashes repeatedly is replaced first, although it is ready', () => {
+  expect(planOf('oldCrashing', 'old', 'old')).toBe('evict pod-0');
+  expect(planOf('oldCrashingOften', 'oldCrashing', 'old')).toBe('evict pod-0');
+  expect(planOf('oldRestarted', 'old', 'old')).toBe('evict pod-2');
 });
 
 test('with a quorum, only the pod that has been down the longest is replaced', () => {

@@ -21,9 +21,9 @@ export interface PresentPod {
   readonly uid: string;
   /** True if the pod was created from an earlier template. */
   readonly isOutdated: boolean;
-  readonly createdAt: Millis;
-  /** The wall-clock time at which the pod became ready or unready. */
+  /** The wall-clock time at which the pod became ready or unready. A pod is unready from its creation. */
   readonly since: Millis;
+  readonly restarts: number;
 }
 
 export type UpdatePlan =
@@ -37,22 +37,34 @@ export type UpdatePlan =
 /** A pod counts as down once it has been unready for this long. An election makes healthy pods unready for a moment. */
 export const downAfterMs: Millis = 30_000;
 
-/** `pods` has an entry for each replica, in the order of their ordinals. */
-export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
+/** A pod with this many restarts may be ready only between its crashes. */
+const repeatedRestarts = 3;
+
+export interface ObservedState {
+  /** One for each replica, in the order of their ordinals. */
+  readonly pods: readonly Pod[];
+  /** The wall-clock time of the last upgrade or rollback that changed the pod template, if it is known. */
+  readonly templateChangedAt: Millis | undefined;
+}
+
+export function planUpdate({ pods, templateChangedAt = -Infinity }: ObservedState, now: Millis): UpdatePlan {
   const outdated = pods.filter((pod): pod is PresentPod => pod.kind !== 'absent' && pod.isOutdated);
   const unready = outdated.filter(({ kind }) => kind === 'unready').toSorted((a, b) => a.since - b.since);
   const down = unready.filter(({ since }) => now - since >= downAfterMs);
 
-  // Without a ready pod, there is no quorum to protect, and a single repaired pod could not form one.
   const hasQuorum = pods.some(({ kind }) => kind === 'ready');
   if (!hasQuorum && down.length > 0) {
-    const broken = down.filter((old) => !pods.some((pod) => hasOutlasted(old, pod)));
-    if (broken.length > 0) return { kind: 'delete', pods: broken };
-    const spared = down.map(({ name }) => name).join(' ');
-    return wait(
-      'the quorum to return. An updated pod failed while outdated ones still worked, so the new values may be ' +
-        `faulty. Roll back or, if they are correct, run "kubectl delete pod ${spared}"`,
-    );
+    // A template that is newer than the outage cannot have caused it.
+    const isOutageOlder = pods.every((pod) => pod.kind === 'unready' && pod.since <= templateChangedAt);
+    if (!isOutageOlder) {
+      return wait(
+        'the quorum to return. The outage may have begun after the last upgrade, so the new values may be faulty. ' +
+          `Roll back or, if they are correct, run "kubectl delete pod ${outdated.map(({ name }) => name).join(' ')}"`,
+      );
+    }
+    // The pods go together, because a single repaired pod could not form a quorum.
+    if (down.length === outdated.length) return { kind: 'delete', pods: down };
+    return wait(`the quorum to return, or all outdated pods to stay unready for ${downAfterMs / 1000} seconds`);
   }
 
   // Otherwise, replace one pod at a time, so that a faulty template takes down only one.
@@ -65,18 +77,10 @@ export function planUpdate(pods: readonly Pod[], now: Millis): UpdatePlan {
   if (unready[0] !== undefined) {
     return wait(`${unready[0].name} to become ready, or to stay unready for ${downAfterMs / 1000} seconds`);
   }
-  const next = outdated.at(-1);
+  // A crash of such a pod during the restart of another one would stop writes.
+  const crashing = outdated.filter(({ restarts }) => restarts >= repeatedRestarts);
+  const next = crashing.toSorted((a, b) => a.restarts - b.restarts).at(-1) ?? outdated.at(-1);
   return next === undefined ? { kind: 'done' } : { kind: 'evict', pod: next };
-}
-
-/**
- * Returns true if an outdated pod was still ready after an update had left another pod unready. It may then only lack
- * a quorum, and the new template may be faulty.
- */
-function hasOutlasted(old: PresentPod, other: Pod): boolean {
-  if (other.kind !== 'unready' || other.isOutdated) return false;
-  // After a rollback, the pods that were never replaced are up to date. They are no evidence against the template.
-  return old.createdAt < other.createdAt && other.since < old.since;
 }
 
 function wait(reason: string): UpdatePlan {

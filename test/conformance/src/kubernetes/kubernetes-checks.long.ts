@@ -21,6 +21,8 @@ describe('a release with three nodes', requireKubernetes, () => {
     ['delete pod/tidelog-0', 'yes'],
     ['delete pod/other', 'no'],
     ['list pods', 'no'],
+    ['get controllerrevisions', 'yes'],
+    ['list controllerrevisions', 'no'],
     ['get secrets', 'no'],
     ['patch statefulset/tidelog', 'no'],
   ])('may the updater %s: %s', async (action, expected) => {

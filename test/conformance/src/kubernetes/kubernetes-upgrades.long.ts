@@ -1,7 +1,14 @@
 /** Upgrades healthy and broken releases of the Helm chart on a real Kubernetes cluster. */
 import { expect, test } from 'vitest';
 import { startLoad } from '../support/kubernetes-load.ts';
-import { image, KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { image, imageValues, KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { requireThat } from '../support/requirements.ts';
+
+const otherImage = process.env['TIDELOG_KUBERNETES_OTHER_IMAGE'] ?? '';
+const requireOtherImage = {
+  ...requireKubernetes,
+  ...requireThat(otherImage !== '', 'set TIDELOG_KUBERNETES_OTHER_IMAGE; see "Kubernetes tests" in CONTRIBUTING.md'),
+};
 
 const updaterLog = (release: KubernetesRelease) =>
   release.kubectl('logs -l app.kubernetes.io/name=tidelog-updater --tail -1');
@@ -18,6 +25,21 @@ test.for([3, 1])('an upgrade corrects the image of a new release with %i pods', 
   await poll(() => release.podIds()).toHaveLength(replicas);
   await release.upgrade();
   expect(await release.tidelog('produce greetings hello')).toContain('Written');
+});
+
+test('an upgrade to another image and its rollback keep the cluster writable', requireOtherImage, async () => {
+  await using release = new KubernetesRelease(imageValues(otherImage));
+  await release.install();
+  const load = await startLoad(release);
+  const images = () =>
+    release.kubectl('get pods -l app.kubernetes.io/name=tidelog -o jsonpath={.items[*].spec.containers[0].image}');
+
+  release.set(imageValues(image));
+  await load.during('the upgrade', () => release.follow('Upgrades'));
+  expect(await images()).toBe(`${image} ${image} ${image}`);
+  await load.during('the rollback', () => release.shell('helm rollback tidelog 1 -n streaming --wait'));
+  expect(await images()).toBe(`${otherImage} ${otherImage} ${otherImage}`);
+  await load.verify();
 });
 
 test('an upgrade replaces a pod that is down before the healthy ones', requireKubernetes, async () => {
@@ -66,6 +88,9 @@ test('a rollback repairs a cluster in which a faulty upgrade has reached two pod
   await release.kubectl('delete pod tidelog-1');
   await release.kubectl('wait pod/tidelog-0 --for condition=Ready=false --timeout 2m');
   await release.kubectl('delete pod tidelog-1 tidelog-2');
+  // The outage began after the upgrade, so the faulty template must not reach the last pod.
+  await poll(() => updaterLog(release)).toContain('kubectl delete pod tidelog-0');
+  await poll(() => release.podIds()).toHaveLength(3);
 
   await release.shell('helm rollback tidelog 1 -n streaming --wait');
   expect(await release.tidelog('consume greetings --from earliest --exit')).toContain('hello, world');

@@ -30,6 +30,12 @@ export const requireKubernetes: TestOptions = {
   ...requireThat(image !== '', 'set TIDELOG_KUBERNETES_IMAGE; see "Kubernetes tests" in CONTRIBUTING.md'),
 };
 
+/** Returns the Helm values that select an image. */
+export function imageValues(reference: string): Values {
+  const [, repository, tag] = must(/^(.*):(.*)$/.exec(reference));
+  return { image: { repository, tag } };
+}
+
 /** Polls slowly, because each attempt starts a process. */
 export const poll = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: waitTimeoutMs, interval: 1000 });
 
@@ -41,8 +47,7 @@ export class KubernetesRelease implements AsyncDisposable {
 
   /** `values` are added to `values.yaml`, along with the image and requests that fit five pods on a small machine. */
   constructor(values: Values = {}) {
-    const [, repository, tag] = must(/^(.*):(.*)$/.exec(image));
-    this.set({ image: { repository, tag }, resources: { requests: { cpu: '250m', memory: '256Mi' } } });
+    this.set({ ...imageValues(image), resources: { requests: { cpu: '250m', memory: '256Mi' } } });
     this.set(values);
   }
 

@@ -1,0 +1,33 @@
+/** Converts the objects of the Kubernetes API into the input of `planUpdate`. */
+import type { V1ControllerRevision, V1Pod } from '@kubernetes/client-node';
+import { must, type Millis } from '@tidelog/base';
+import type { Pod } from './update-plan.ts';
+
+/** `updateRevision` is the name of the StatefulSet's current revision. */
+export function podOf(name: string, pod: V1Pod | undefined, updateRevision: string): Pod {
+  if (pod === undefined || pod.metadata?.deletionTimestamp !== undefined) return { kind: 'absent', name };
+  const { uid, labels, creationTimestamp } = must(pod.metadata);
+  const { conditions = [], containerStatuses = [], startTime } = pod.status ?? {};
+  // A pod that has not been scheduled has no such condition.
+  const readiness = conditions.find(({ type }) => type === 'Ready');
+  const changedAt = readiness?.lastTransitionTime;
+  // The kubelet adds the condition when it starts the pod, which can be long after its creation.
+  const hasChanged = changedAt !== undefined && (startTime === undefined || changedAt > startTime);
+  return {
+    kind: readiness?.status === 'True' ? 'ready' : 'unready',
+    name,
+    uid: must(uid),
+    isOutdated: labels?.['controller-revision-hash'] !== updateRevision,
+    since: must(hasChanged ? changedAt : creationTimestamp).getTime(),
+    restarts: Math.max(0, ...containerStatuses.map(({ restartCount }) => restartCount)),
+  };
+}
+
+/**
+ * Returns the time at which this revision became the StatefulSet's template, or undefined if that is unknown. A
+ * rollback reuses an old revision and raises its number, so the creation time would be too early.
+ */
+export function templateChangeOf(revision: V1ControllerRevision | undefined): Millis | undefined {
+  const writes = revision?.metadata?.managedFields ?? [];
+  return writes.find(({ fieldsV1 }) => fieldsV1 !== undefined && 'f:revision' in fieldsV1)?.time?.getTime();
+}
