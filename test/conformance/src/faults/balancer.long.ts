@@ -1,10 +1,13 @@
-/** Takes a cluster of processes through every size of its life, while a producer writes numbered records. */
+/** The balancer with real processes: a cluster at every size of its life, and the moves that must do no harm. */
+import { readdirSync } from 'node:fs';
 import { must, silentLogger } from '@tidelog/base';
 import { Kafka } from '@tidelog/client';
 import { replicationSettings } from '@tidelog/config';
 import { ProcessCluster, type NodeProcess } from '@tidelog/harness';
+import { freePorts } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { Operator, start } from '../support/operator.ts';
+import { requireThat } from '../support/requirements.ts';
 import { numbersBy, numbersIn, SteadyWriter } from '../support/steady-writer.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';
 
@@ -99,3 +102,68 @@ test('a cluster grows from one node to three and six, loses a broker, and shrink
   expect(await operator.run('tidelog consume history --group billing --exit')).toBe('');
   await operator.waitFor('tidelog doctor', /^(?!.*\[balancer-)/s);
 });
+
+const hostOf = (nodeId: number): string => `127.0.0.${11 + (nodeId % 3)}`;
+const requireHosts = requireThat(process.platform === 'linux', 'only Linux has several loopback addresses by default');
+
+test(
+  'second brokers without broker.rack join, a source restarts, and a lost broker returns',
+  requireHosts,
+  async () => {
+    const ports = await freePorts(18);
+    const addresses = [1, 2, 3, 4, 5, 6].map((nodeId) => {
+      const [port = 0, controllerPort = 0, httpPort = 0] = ports.splice(0, 3);
+      return { nodeId, host: hostOf(nodeId), port, controllerPort, httpPort };
+    });
+    const settings = { 'unclean.leader.election.enable': true, 'balancer.max.disk.usage.percent': -1 };
+    await using cluster = await ProcessCluster.prepare({ brokers: addresses, settings });
+    const voters = cluster.nodes.slice(0, 3);
+    const added = cluster.nodes.slice(3);
+    for (const node of cluster.nodes) node.configure({ ...quorumOf(voters), ...replicationSettings(3) });
+    for (const node of added) node.configure({ 'process.roles': 'broker', listeners: `PLAINTEXT://${node.bootstrap}` });
+    await start(...voters);
+    const brokers = voters.map(({ bootstrap }) => bootstrap).join(',');
+    using operator = new Operator(brokers);
+    await using kafka = new Kafka({ brokers, logger: silentLogger });
+    const loads = () => expect.poll(() => loadsOf(kafka), polling);
+    const records = 24_000;
+    await operator.run(`
+    ${setDefault} --add-config balancer.throttled.rate=5000
+    tidelog topics create orders --partitions ${partitions}
+    tidelog topics create sole --partitions ${partitions} --replication-factor 1
+    seq 1000 | tidelog produce orders
+    seq ${records} | sed "s/$/:$(printf %02000d 0)/" | tidelog produce sole --key-separator :`);
+
+    // The partial copy of a partition must not replace its only complete replica.
+    await start(...added);
+    const soleMoves = async () => Object.values((await kafka.admin.listPartitionReassignments())['sole'] ?? {});
+    await expect.poll(soleMoves, polling).not.toEqual([]);
+    const source = cluster.node(must((await soleMoves())[0]?.removingReplicas[0]));
+    await source.signal('SIGTERM');
+    await start(source);
+    expect(Number(await operator.run('tidelog consume sole --from earliest --exit | wc -l'))).toBe(records);
+
+    await operator.run(`
+    tidelog topics delete sole
+    ${setDefault} --delete-config balancer.throttled.rate
+    tidelog topics create later --partitions ${partitions}`);
+    await loads().toEqual(evenOn(1, 2, 3, 4, 5, 6));
+    await operator.waitFor('tidelog balancer status', 'No replicas need to move');
+    const hostCounts = async (): Promise<Set<number>> => {
+      const all = Object.values(await kafka.admin.describeTopics(['orders', 'later'])).flatMap((one) => one.partitions);
+      return new Set(all.map(({ replicas }) => new Set(replicas.map(hostOf)).size));
+    };
+    expect(await hostCounts()).toEqual(new Set([3]));
+
+    const lost = cluster.node(5);
+    await operator.run(`${setDefault} --add-config replace.lost.replicas.after.ms=10000`);
+    await lost.signal('SIGKILL');
+    await expect.poll(async () => Object.keys((await loadsOf(kafka)) ?? {}).join(), polling).toBe('1,2,3,4,6');
+    await start(lost);
+    await loads().toEqual(evenOn(1, 2, 3, 4, 5, 6));
+    expect(readdirSync(lost.dataDirectory).filter((name) => name.endsWith('-stray'))).toEqual([]);
+    expect(await hostCounts()).toEqual(new Set([3]));
+    expect(Number(await operator.run('tidelog consume orders --from earliest --exit | wc -l'))).toBe(1000);
+    for (const node of cluster.nodes) expect(node.output()).not.toContain('NEW_LEADER_ELECTED');
+  },
+);
