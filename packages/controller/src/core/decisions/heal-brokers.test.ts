@@ -172,6 +172,26 @@ describe('healing does no harm', () => {
     expect(cluster.demotions).toEqual([UNREACHABLE, NONE, NONE]);
   });
 
+  it('demotes two of five brokers, but not three', () => {
+    const cluster = new Cluster({}, [{}, {}, {}, {}, {}]);
+    for (const id of [1, 2, 3]) cluster.run(1, { [id]: stalledDisk(id) });
+    expect(cluster.demoted).toEqual([1, 2]);
+  });
+
+  it('ignores the accusations of a demoted broker that is still faulty', () => {
+    const cluster = new Cluster({}, [{}, {}, {}, {}, {}]);
+    cluster.run(1, { 1: stalledDisk(1) });
+    cluster.run(10, { 1: unreachable(2), 3: unreachable(2) });
+    expect(cluster.demoted).toEqual([1]);
+  });
+
+  it('ignores the report of an earlier incarnation', () => {
+    const cluster = new Cluster();
+    cluster.heartbeat(1, stalledDisk(1));
+    const broker = must(cluster.state.image.cluster.broker(1));
+    expect(cluster.sessions.health.reportOf({ ...broker, epoch: broker.epoch + 1 }, cluster.now)).toBeUndefined();
+  });
+
   it('moves leadership once for a fault that comes and goes', () => {
     const cluster = new Cluster();
     for (let round = 0; round < 20; round++) {
@@ -220,6 +240,31 @@ describe('recovery', () => {
     expect(holdTimes).toEqual([32, 64, 128, 32]);
     cluster.apply(decideBalancePreferredLeaders(cluster.context).records);
     expect(cluster.leaders).toEqual([1, 2, 3]);
+  });
+
+  it('starts the first hold time again under a new controller', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    holdTimeOf(cluster);
+    cluster.run(1, firstUnreachable);
+    cluster.run(20, firstRecovered);
+    cluster.commit();
+    cluster.revert();
+    expect(holdTimeOf(cluster)).toBe(32);
+  });
+
+  it('does not start while the broker finds itself slow', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    cluster.run(60, { ...firstRecovered, 1: reporting({ slowBrokers: [1] }) });
+    expect(holdTimeOf(cluster)).toBe(32);
+  });
+
+  it('needs no probes once all other brokers are down', () => {
+    const cluster = new Cluster();
+    cluster.run(1, firstUnreachable);
+    cluster.run(60, { 2: 'silent', 3: 'silent' });
+    expect(cluster.demoted).toEqual([]);
   });
 
   it('does not wait for the probes of a fenced broker', () => {
@@ -289,6 +334,16 @@ describe('a broken link in a cluster with transactions', () => {
     expect(cluster.demotions).toEqual([NONE, NONE, NONE]);
   });
 
+  it.each<[string, Heartbeat | 'silent']>([
+    ['finds one end slow', reporting({ slowBrokers: [1, 2] })],
+    ['is down', 'silent'],
+  ])('demotes neither end if the third broker %s', (_, third) => {
+    const cluster = new Cluster();
+    cluster.createTopic('__transaction_state', { assignments: [[1, 2, 3]] });
+    cluster.run(30, { 1: unreachable(2), 2: unreachable(1), 3: third });
+    expect(cluster.notices).toEqual([]);
+  });
+
   it('demotes the other end instead as soon as a second broker accuses it', () => {
     const cluster = withBrokenLink();
     cluster.run(1, { 1: unreachable(2), 3: unreachable(2, { recoveredBrokers: [1] }) });
@@ -344,7 +399,7 @@ describe('stale metadata', () => {
     const cluster = new Cluster();
     const stale = appendRecord(cluster);
     cluster.run(60, { 1: stale, 2: stale });
-    expect(cluster.notices).toEqual([]);
+    expect([cluster.notices, cluster.heartbeat(1, stale).shouldWithdraw]).toEqual([[], undefined]);
   });
 
   it('is not a fault if the other brokers were almost as slow', () => {
@@ -476,7 +531,10 @@ describe('failure domains', () => {
     { nodeId: 11, slowBrokers: [3, 6], isUnhealed: false },
   ])('makes the controller suspect itself if its rack alone stays slow: %j', ({ nodeId, slowBrokers, isUnhealed }) => {
     const cluster = sixBrokers({ 'node.id': nodeId, 'broker.rack': 'a' });
-    cluster.run(11, { 2: reporting({ slowBrokers }), 4: reporting({ slowBrokers: [4] }) });
+    const heartbeats = { 2: reporting({ slowBrokers }), 4: reporting({ slowBrokers: [4] }) };
+    cluster.run(10, heartbeats);
+    expect(isOwnBrokerUnhealed(cluster.context, nodeId)).toBe(false);
+    cluster.run(1, heartbeats);
     expect(isOwnBrokerUnhealed(cluster.context, nodeId)).toBe(isUnhealed);
   });
 });
