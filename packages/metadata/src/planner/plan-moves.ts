@@ -64,7 +64,10 @@ class Planner<P extends PlanPartition> {
       this.#evacuate(partition);
       yield;
     }
-    if (this.#input.shedsReplicas === true) yield* this.#shed();
+    if (this.#input.shedsReplicas === true) {
+      yield* this.#shed();
+      this.#reportFillingVolumes();
+    }
     yield* this.#evenOut();
     if (this.#input.rebalance !== undefined) yield* this.#checkRebalance();
     yield* orderReplicas(this.#draft.brokers, this.#partitions, (partition) => this.#mayReorder(partition));
@@ -122,7 +125,6 @@ class Planner<P extends PlanPartition> {
       yield;
     }
     for (const [volume, positions] of onVolume) {
-      const { broker } = replicaAt(must(positions[0]));
       const otherShare = usageWith(volume, 0) - logShareWith(volume, 0);
       // Prefer a replica of about the size that must leave, to copy neither too many replicas nor too many bytes.
       const excessBytes = volume.usedBytes - fill * volume.totalBytes;
@@ -133,9 +135,20 @@ class Planner<P extends PlanPartition> {
         if (one.partition.input.isManual !== true) this.#moveOffVolume(one, volume);
         yield;
       }
-      if (usageWith(volume, 0) <= shed) continue;
-      const disk = fillingDiskOf(broker, volume, fill);
-      this.#waits.push({ cause: 'disk-usage', obstacle: 'disk-space', brokerId: broker.id, disk });
+    }
+  }
+
+  /** Reports each volume that stays above the `shed` limit once, even if it has no replicas. */
+  #reportFillingVolumes(): void {
+    const { shed, fill } = this.#draft.limits;
+    const reported = new Set<DraftVolume>();
+    for (const broker of this.#draft.brokers) {
+      for (const { volume } of broker.directories) {
+        if (usageWith(volume, 0) <= shed || reported.has(volume)) continue;
+        reported.add(volume);
+        const disk = fillingDiskOf(broker, volume, fill);
+        this.#waits.push({ cause: 'disk-usage', obstacle: 'disk-space', brokerId: broker.id, disk });
+      }
     }
   }
 
