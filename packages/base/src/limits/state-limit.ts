@@ -30,6 +30,10 @@ export class StateLimit {
     this.#options = options;
   }
 
+  get max(): number {
+    return this.#options.max();
+  }
+
   /** Returns true and reserves `growth` if it fits into `share` of the limit. `now` is a monotonic time. */
   admit(growth: number, now: Millis, share = 1): boolean {
     if (growth <= 0) return true;
@@ -47,18 +51,13 @@ export class StateLimit {
 
   /** Returns true if over 90% of the limit is in use, so that the caller can free state before any is rejected. */
   isNearlyFull(now: Millis): boolean {
-    return this.exceeds(0.9, now);
-  }
-
-  /** Returns true if more than `share` of the limit, from 0 to 1, is in use. */
-  exceeds(share: number, now: Millis): boolean {
     const max = this.#options.max();
     if (max === Infinity) return false;
     if (now - this.#measuredAt >= minAgeMs) {
       this.#used = this.#options.measure();
       this.#measuredAt = now;
     }
-    return this.#used > share * max;
+    return this.#used > 0.9 * max;
   }
 }
 

@@ -9,6 +9,11 @@ const largeSnapshotProducers = 1000;
 const extendedSpanMaxMs = 7 * 86_400_000;
 /** That span is also at most this part of retention.ms, because a segment expires only with its newest record. */
 const extendedSpanPerRetention = 0.02;
+/**
+ * How long a segment that starts with a future timestamp stays active. It is short, because a restart resets it.
+ * Without it, alternating timestamps would cause a segment for each batch.
+ */
+const futureSegmentMs = 3_600_000;
 
 /** The state of the active segment, including accepted batches that are not written yet. */
 export interface ActiveSegment {
@@ -35,21 +40,23 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   if (active.sizeInBytes === 0) return false;
   if (incoming.lastOffset - active.baseOffset > int32Max) return true;
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
-  if (spanOf(active, incoming, wallNow) > Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config)))
-    return true;
+  const spanMs = Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config));
+  if (exceedsSpan(active, incoming, spanMs, wallNow)) return true;
   return (
     active.indexEntries >= Math.floor(config.segmentIndexBytes / 8) ||
     active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / 12) - 1
   );
 }
 
-/** Returns the time span that the segment would cover with the incoming batch. */
-function spanOf({ firstTimestamp, createdAt }: ActiveSegment, { maxTimestamp }: Incoming, wallNow: number): number {
+/** Returns true if the segment and the incoming batch together cover more than `spanMs`. */
+function exceedsSpan(active: ActiveSegment, { maxTimestamp }: Incoming, spanMs: number, wallNow: number): boolean {
+  const { firstTimestamp, createdAt } = active;
   const openMs = wallNow - createdAt;
-  if (firstTimestamp < 0 || maxTimestamp < 0) return openMs;
-  const span = maxTimestamp - firstTimestamp;
+  if (firstTimestamp < 0 || maxTimestamp < 0) return openMs > spanMs;
+  if (maxTimestamp - firstTimestamp > spanMs) return true;
   // A future timestamp must not keep the segment active, because DeleteRecords could then never remove all of it.
-  return firstTimestamp > wallNow ? Math.max(span, openMs) : span;
+  const startsInFuture = firstTimestamp > wallNow && firstTimestamp - maxTimestamp > spanMs;
+  return startsInFuture && openMs > Math.min(spanMs, futureSegmentMs);
 }
 
 /**
