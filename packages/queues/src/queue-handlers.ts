@@ -289,7 +289,9 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
     if (!receipt?.value) throw unknownOutcome();
     result = decodeValue(ReceiptValue, receipt.value);
   }
-  return purge === undefined ? result : { ...result, hasMore: purge.ids.length > 0, logEnd };
+  // The audit log reads the error code.
+  const response = { ...result, errorCode: ErrorCode.NONE };
+  return purge === undefined ? response : { ...response, hasMore: purge.ids.length > 0, logEnd };
 };
 
 function unknownOutcome(): ProtocolError {

@@ -1,6 +1,7 @@
 /** Tests job queues with full disks, which takes minutes of virtual time. */
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/base';
+import type { Queue } from '@tidelog/client';
 import { expect, test, vi } from 'vitest';
 import { start } from './queue-programs.ts';
 
@@ -149,6 +150,25 @@ test('a worker that keeps running jobs is healthy while a full disk stops a sche
     expect(worker.health().problems).toEqual([]);
     await application.sleep(20_000);
     expect(worker.health().problems).toEqual([expect.stringContaining('disk is full')]);
+  });
+});
+
+test('accepted schedules keep firing when another queue takes their share of the memory', async () => {
+  const { run } = await start(1, { 'max.state.bytes': 'job_queues:2000000' });
+  await run(async (kafka, application) => {
+    const fill = async (queue: Queue): Promise<void> => {
+      for (let customer = 0; ; customer++) await queue.schedule(`customer-${customer}`, 'x', { everyMs: 86_400_000 });
+    };
+    const reports = kafka.queue('reports');
+    await reports.schedule('tick', 'x', { everyMs: 1000 });
+    let ticks = 0;
+    const worker = reports.work(() => void ticks++);
+    await expect(fill(reports)).rejects.toThrow('the queue is full');
+    await expect(fill(kafka.queue('reminders'))).rejects.toThrow('the queue is full');
+    ticks = 0;
+    await application.sleep(20_000);
+    expect(ticks).toBeGreaterThanOrEqual(19);
+    expect(worker.health().problems).toEqual([]);
   });
 });
 
