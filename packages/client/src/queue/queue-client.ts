@@ -3,9 +3,9 @@ import { randomUuid, type Millis } from '@tidelog/base';
 import type { Admin } from '../admin/admin.ts';
 import { untilStalled } from '../cluster/close-timeout.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { within, type RetryDeadline } from '../cluster/retry-deadline.ts';
 import { blockedText, unresponsiveAfterMs } from '../problem-list.ts';
 import { IdleWorkers } from './idle-workers.ts';
+import { ReplacementOrder } from './replacement-order.ts';
 import type { Worker } from './worker.ts';
 
 /** The AddJobs requests of one queue that are in flight. */
@@ -21,14 +21,13 @@ export class QueueClient {
   readonly cluster: Cluster;
   readonly admin: Admin;
   readonly idle: IdleWorkers;
+  readonly replacements: ReplacementOrder;
   /** The workers that have not closed yet, and those that an error has stopped until they are closed. */
   readonly workers = new Set<Worker>();
   /** The calls of `add` in flight. */
   readonly #adding = new Set<Promise<unknown>>();
   /** By queue name. */
   readonly #pending = new Map<string, PendingAdds>();
-  /** By queue and job ID, resolves when the pending replacements of that job have ended. */
-  readonly #replacing = new Map<string, Promise<unknown>>();
   readonly #idPrefix: string;
   #jobCount = 0;
   /** When those calls last made progress, or there last was none. */
@@ -36,6 +35,7 @@ export class QueueClient {
 
   constructor(cluster: Cluster, admin: Admin) {
     this.cluster = cluster;
+    this.replacements = new ReplacementOrder(cluster.world);
     this.admin = admin;
     this.idle = new IdleWorkers(cluster);
     // An ID must not start with a hyphen, so that it can be passed as a command-line argument.
@@ -51,23 +51,6 @@ export class QueueClient {
     if (this.#adding.size === 0) this.onProgress();
     this.#adding.add(adding);
     return await adding.finally(() => this.#adding.delete(adding));
-  }
-
-  /** Orders the replacements of each job, because the retry of a lost request could otherwise undo a later one. */
-  afterEarlierReplacements<T>(keys: readonly string[], deadline: RetryDeadline, replace: () => Promise<T>): Promise<T> {
-    const earlier = new Set(keys.flatMap((key) => this.#replacing.get(key) ?? []));
-    const replaceNext = async (): Promise<T> => {
-      const waited = within(this.cluster.world, deadline.remainingMs, Promise.all(earlier));
-      await deadline.until(waited.catch(() => Promise.reject(deadline.timedOut('Waiting for an earlier replacement'))));
-      return await replace();
-    };
-    const result = earlier.size === 0 ? replace() : replaceNext();
-    const forget = (): void => {
-      for (const key of keys) if (this.#replacing.get(key) === ended) this.#replacing.delete(key);
-    };
-    const ended = Promise.allSettled([...earlier, result]).then(forget);
-    for (const key of keys) this.#replacing.set(key, ended);
-    return result;
   }
 
   /** Sends an AddJobs request, and reports its queue to the health check while the requests are blocked or fail. */

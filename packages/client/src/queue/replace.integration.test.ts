@@ -69,6 +69,31 @@ test.concurrent("a retry does not undo another client's replacement, even if its
   expect(await other.queue('jobs').get('a')).toMatchObject({ value: 'second' });
 });
 
+test.concurrent('calls that wait to replace a job share the request of the latest one that still waits', async () => {
+  await using cluster = await createCluster();
+  await using kafka = connect(cluster);
+  const queue = kafka.queue<number>('jobs');
+  await queue.setUp();
+  let requests = 0;
+  const requestListener = { onSent: ({ api }: RequestEvent) => void (requests += Number(api === AddJobs)) };
+  await using other = connect(cluster, { requestListener });
+  const add = (value: number, signal?: AbortSignal) => other.queue<number>('jobs').add(value, { ...replace, signal });
+  const canceled = new AbortController();
+  const calls = Array.from({ length: 100 }, (_, value) => add(value));
+  const last = add(100, canceled.signal);
+  canceled.abort(new Error('canceled'));
+  await expect(last).rejects.toThrow('canceled');
+  expect(await Promise.all(calls)).toEqual(calls.map(() => ({ id: 'a', isDuplicate: false })));
+  expect([requests, (await queue.get('a'))?.value]).toEqual([2, 99]);
+
+  const bulk = [
+    { id: 'a', value: 3 },
+    { id: 'b', value: 3 },
+  ];
+  await Promise.all([add(1), add(2), other.queue('jobs').addBulk(bulk, { replace: true }), add(4)]);
+  expect([(await queue.get('a'))?.value, (await queue.get('b'))?.value]).toEqual([4, 3]);
+});
+
 test('a replacement needs an ID', async () => {
   await using kafka = new Kafka('localhost:1');
   await expect(kafka.queue('jobs').add(1, { replace: true })).rejects.toThrow('needs an id');
