@@ -4,12 +4,14 @@ import type { Millis } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
 import { untilAborted } from '../cluster/retry-deadline.ts';
 import { hasCode, isCausedByClose, KafkaError } from '../kafka-error.ts';
+import { blockedText, unresponsiveAfterMs, type ProblemList } from '../problem-list.ts';
 import type { ProduceSender } from './produce-sender.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 import { Transaction, type TransactionHost } from './transaction.ts';
 
 interface TransactionRunnerOptions extends Omit<TransactionHost, 'interrupted'> {
   readonly cluster: Cluster;
+  readonly problems: ProblemList;
   readonly sender: ProduceSender;
   readonly timeoutMs: Millis;
   /** Aborts when the closing producer stops waiting for its records and its commit. */
@@ -71,6 +73,7 @@ export class TransactionRunner {
       return await result;
     } finally {
       signal?.removeEventListener('abort', interrupt);
+      if (call.isInCallback) this.#report(call, 'the callback of a canceled call has not returned');
       void Promise.allSettled([call.step]).then(() => this.#remove(call));
     }
   }
@@ -78,7 +81,10 @@ export class TransactionRunner {
   /** Rejects the waiting calls, and aborts a transaction whose callback is running. Resolves when none is open. */
   async close(reason: KafkaError): Promise<void> {
     this.#closeReason = reason;
-    for (const { interruption } of this.#calls) interruption.abort(reason);
+    for (const call of this.#calls) {
+      call.interruption.abort(reason);
+      this.#options.problems.delete(call);
+    }
     await Promise.allSettled([this.#latest]);
   }
 
@@ -98,12 +104,24 @@ export class TransactionRunner {
     const timer = cluster.world.timers.after(timeoutMs, () => {
       const text = `Waiting for the earlier transactions of ${this.#transactions.id} timed out after ${timeoutMs} ms`;
       const advice = 'Use more producers, and do not call transaction() in a transaction callback';
+      const [running] = this.#calls;
+      if (running?.isInCallback === true) this.#report(running, 'calls time out while one callback is running');
       first.reject(new KafkaError('TIMED_OUT', `${text} (transactionTimeoutMs). ${advice}`));
     });
     await untilAborted(first.promise, interruption.signal).finally(() => timer.cancel());
   }
 
+  /** Reports a callback to the health check if it keeps blocking the producer. A slow one alone is no problem. */
+  #report(call: Call, reason: string): void {
+    const { cluster, problems } = this.#options;
+    if (this.#closeReason !== undefined) return;
+    const reportAt = cluster.world.clock.monotonic() + unresponsiveAfterMs;
+    const text = blockedText(`The next transaction of ${this.#transactions.id}`, reason);
+    problems.watch(call, (now) => (now > reportAt ? text : []));
+  }
+
   #remove(call: Call): void {
+    this.#options.problems.delete(call);
     this.#calls.delete(call);
     const [next] = this.#calls;
     next?.first.resolve();

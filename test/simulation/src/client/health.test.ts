@@ -177,3 +177,22 @@ test.each<[string, (kafka: Kafka, value: Buffer) => Promise<unknown>]>([
     expect(await tookMs).toBeGreaterThan(25_000);
   });
 });
+
+test.each(['a signal', 'the timeout of a waiting call'])('a hung callback is reported after %s', async (trigger) => {
+  const { cluster, kafka, warnings, watch } = await start();
+  await cluster.run(async () => {
+    const producer = kafka.producer({ transactionalId: 'billing', transactionTimeoutMs: 5000 });
+    const query = Promise.withResolvers<void>();
+    const canceled = new AbortController();
+    const hung = producer.transaction(() => query.promise, { signal: canceled.signal });
+    const settled = Promise.allSettled([hung]);
+    expect((await watch(30)).join('')).toBe('');
+    if (trigger === 'a signal') canceled.abort();
+    else await expect(producer.transaction(() => undefined)).rejects.toMatchObject({ code: 'TIMED_OUT' });
+    expect((await watch(12)).at(-1)).toMatch(/^The next transaction of billing has been blocked.*callback/);
+    expect(warnings).toEqual([expect.stringMatching(/^The next transaction of billing/)]);
+    query.resolve();
+    await settled;
+    expect(await watch(1)).toEqual(['']);
+  });
+});
