@@ -23,6 +23,12 @@ test.each<[string, object, V1PodStatus, object]>([
   ['from another revision', { labels: { 'controller-revision-hash': 'old' } }, {}, { isOutdated: true }],
   ['terminating', { deletionTimestamp: new Date(5000) }, readiness('True', 3000), { kind: 'absent' }],
   [
+    'terminating on a dead node',
+    { deletionTimestamp: new Date(5000) },
+    readiness('False', 4000),
+    { kind: 'absent', since: 4000 },
+  ],
+  [
     'crashing',
     {},
     { containerStatuses: [0, 7].map((restartCount) => ({ ...container, restartCount })) },

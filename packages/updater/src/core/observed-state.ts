@@ -5,20 +5,23 @@ import type { Pod } from './update-plan.ts';
 
 /** `updateRevision` is the name of the StatefulSet's current revision. */
 export function podOf(name: string, pod: V1Pod | undefined, updateRevision: string): Pod {
-  if (pod === undefined || pod.metadata?.deletionTimestamp !== undefined) return { kind: 'absent', name };
-  const { uid, labels, creationTimestamp } = must(pod.metadata);
+  if (pod === undefined) return { kind: 'absent', name };
+  const { uid, labels, creationTimestamp, deletionTimestamp } = must(pod.metadata);
   const { conditions = [], containerStatuses = [], startTime } = pod.status ?? {};
   // A pod that has not been scheduled has no such condition.
   const readiness = conditions.find(({ type }) => type === 'Ready');
   const changedAt = readiness?.lastTransitionTime;
   // The kubelet adds the condition when it starts the pod, which can be long after its creation.
   const hasChanged = changedAt !== undefined && (startTime === undefined || changedAt > startTime);
+  const since = must(hasChanged ? changedAt : creationTimestamp).getTime();
+  const isReady = readiness?.status === 'True';
+  if (deletionTimestamp !== undefined) return isReady ? { kind: 'absent', name } : { kind: 'absent', name, since };
   return {
-    kind: readiness?.status === 'True' ? 'ready' : 'unready',
+    kind: isReady ? 'ready' : 'unready',
     name,
     uid: must(uid),
     isOutdated: labels?.['controller-revision-hash'] !== updateRevision,
-    since: must(hasChanged ? changedAt : creationTimestamp).getTime(),
+    since,
     restarts: Math.max(0, ...containerStatuses.map(({ restartCount }) => restartCount)),
   };
 }

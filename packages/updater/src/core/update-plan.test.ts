@@ -108,3 +108,16 @@ test('an up-to-date pod is never restarted, however long its log recovery takes'
   expect(planOf('newDown', 'newDown', 'newDown')).toMatch(/^wait/);
   expect(planOf('newDown', 'old', 'old')).toMatch(/^wait/);
 });
+
+test.each([
+  { since: 1000, kind: 'delete' },
+  { since: 3000, kind: 'wait' },
+])('a rollback counts a terminating pod as unready since $since: $kind', ({ since, kind }) => {
+  const unready = { kind: 'unready', uid: 'a', since: 1000, restarts: 0 } as const;
+  const pods = [
+    { kind: 'absent', name: 'pod-0', since },
+    { ...unready, name: 'pod-1', isOutdated: false },
+    { ...unready, name: 'pod-2', isOutdated: true },
+  ] as const;
+  expect(planUpdate({ pods, templateChangedAt: 2000 }, 100_000).kind).toBe(kind);
+});

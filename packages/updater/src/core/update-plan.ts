@@ -13,6 +13,8 @@ export type Pod = AbsentPod | PresentPod;
 interface AbsentPod {
   readonly kind: 'absent';
   readonly name: string;
+  /** When a terminating pod became unready. A pod on a dead node stays in that state. */
+  readonly since?: Millis;
 }
 
 export interface PresentPod {
@@ -55,7 +57,7 @@ export function planUpdate({ pods, templateChangedAt = -Infinity }: ObservedStat
   const hasQuorum = pods.some(({ kind }) => kind === 'ready');
   if (!hasQuorum && down.length > 0) {
     // A template that is newer than the outage cannot have caused it.
-    const isOutageOlder = pods.every((pod) => pod.kind === 'unready' && pod.since <= templateChangedAt);
+    const isOutageOlder = pods.every(({ since = Infinity }) => since <= templateChangedAt);
     if (!isOutageOlder) {
       return wait(
         'the quorum to return. The outage may have begun after the last upgrade, so the new values may be faulty. ' +
