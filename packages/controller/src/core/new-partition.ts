@@ -31,7 +31,7 @@ export function newPartitionRecord(context: DecisionContext, partition: NewParti
  * replicas only if there are too few other brokers. A broker in controlled shutdown counts as fenced. A broker whose
  * disks are all nearly full also counts as fenced, unless every broker is in that state.
  */
-export function placementOf({ image, sessions, random }: DecisionContext): Placement {
+export function placementOf({ image, sessions, random }: DecisionContext, replicationFactor: number): Placement {
   const { cluster } = image;
   const brokers = [...cluster.brokers.values()].filter(({ id }) => !isBrokerCordoned(image, id));
   const uncordoned = new Set(brokers.filter((broker) => cluster.isActive(broker.id) && takesReplicas(broker)));
@@ -40,7 +40,9 @@ export function placementOf({ image, sessions, random }: DecisionContext): Place
   const topology = sessions.health.topologyOf(cluster);
   const usable = brokers.map((broker) => {
     const { id, rack } = broker;
-    return { id, rack, inferredRack: topology.inferredRackOf(id), fenced: !isUsable(broker) };
+    // Spreading single replicas over the hosts would only make the brokers uneven.
+    const inferredRack = replicationFactor > 1 ? topology.inferredRackOf(id) : undefined;
+    return { id, rack, inferredRack, fenced: !isUsable(broker) };
   });
   return new Placement(usable, random);
 }

@@ -25,15 +25,18 @@ describe('placement', () => {
     ['aAbbcc', 3, ['abc']],
     ['abcD', 3, ['abc']],
     ['aabbccDD', 3, ['abc']],
-    ['aabbCC', 3, ['Cab']],
-    ['aabbCCDD', 3, ['Cab', 'Dab']],
+    ['aabbCC', 3, ['aab', 'abb']],
+    ['aabbCCDD', 3, ['aab', 'abb']],
     ['aaaBB', 2, ['aa']],
     ['aaaBBCC', 3, ['aaa']],
     ['aABB', 2, ['Ba']],
-  ])('spreads over the hosts %s, but keeps most of %i replicas unfenced: %j', (hosts, replicationFactor, expected) => {
-    const placed = place(onHosts(hosts), 50, replicationFactor).map((ids) => ids.map((id) => hosts.charAt(id)));
-    expect(new Set(placed.map((letters) => letters.toSorted().join('')))).toEqual(new Set(expected));
-  });
+  ])(
+    'spreads over the hosts %s, but prefers unfenced brokers for %i replicas: %j',
+    (hosts, replicationFactor, expected) => {
+      const placed = place(onHosts(hosts), 50, replicationFactor).map((ids) => ids.map((id) => hosts.charAt(id)));
+      expect(new Set(placed.map((letters) => letters.toSorted().join('')))).toEqual(new Set(expected));
+    },
+  );
 
   it('puts the replicas of a partition on different racks while there are enough', () => {
     const usable = brokers({ a: [1, 2, 3], b: [4, 5, 6], c: [7, 8, 9] });

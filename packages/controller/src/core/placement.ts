@@ -7,8 +7,7 @@
  * A fenced broker gets a replica only if its rack has no other candidate, and never leads. After each round over the
  * brokers, the order is shuffled so that the same brokers are not always paired.
  *
- * An inferred rack must not keep a new partition from accepting writes. It is worth a fenced replica only if no other
- * rack is left, and a majority of the replicas is unfenced.
+ * An inferred rack must not keep a new partition from accepting writes, so it is never worth a fenced replica.
  */
 import { getOrCreate, must, type Random } from '@tidelog/base';
 
@@ -71,8 +70,7 @@ export class Placement {
     for (let step = 1; replicas.length < replicationFactor; step++) {
       const rack = must(racks[step % racks.length]);
       if (take(rack.unfenced, rack.nextUnfenced + step - 1, replicas)) continue;
-      const isWorthRack = step < racks.length && replicas.length > replicationFactor / 2;
-      const mayBeFenced = !rack.isInferred || isWorthRack || replicas.length >= this.#unfencedCount;
+      const mayBeFenced = !rack.isInferred || replicas.length >= this.#unfencedCount;
       if (mayBeFenced && take(rack.fenced, rack.nextFenced, replicas)) rack.nextFenced++;
     }
     this.#rackAt = (leaderRack + 1) % this.#racks.length;

@@ -159,7 +159,9 @@ class Planner<P extends PlanPartition> {
   #moveOffVolume({ partition, position }: Position<P>, volume: DraftVolume): void {
     const maxLogShare = logShareWith(volume, 0) - minShareGap;
     const current = this.#draft.remove(partition, position);
-    const target = this.#draft.cheapestReplica(partition, { ...demandToReplace(partition, current), maxLogShare });
+    // A full disk is worse than two replicas on one host, so only declared racks are a limit.
+    const racks = { maxRackMates: rackMatesOf(partition, current.broker, 'declared'), rackKind: 'declared' } as const;
+    const target = this.#draft.cheapestReplica(partition, { ...racks, isOptional: true, maxLogShare });
     this.#draft.insert(partition, position, target ?? current);
     if (target !== undefined) partition.cause ??= 'disk-usage';
   }
@@ -283,9 +285,10 @@ class Planner<P extends PlanPartition> {
   #checkRacks(partition: DraftPartition<P>): void {
     for (const [position, { broker }] of partition.original.entries()) {
       if (broker.state !== 'available' || partition.replicas[position]?.broker !== broker) continue;
-      const rackMates = rackMatesOf(partition, broker);
-      if (rackMates === 0 || this.#fewestRackMates(partition) >= rackMates) continue;
-      const blocked = this.#draft.obstacleOf(partition, { maxRackMates: rackMates - 1, isOptional: true });
+      const rackKind = 'declared';
+      const rackMates = rackMatesOf(partition, broker, rackKind);
+      if (rackMates === 0 || this.#fewestRackMates(partition, rackKind) >= rackMates) continue;
+      const blocked = this.#draft.obstacleOf(partition, { maxRackMates: rackMates - 1, rackKind, isOptional: true });
       if (blocked.obstacle === 'disk-space')
         this.#waits.push({ cause: 'rebalance', partition: partition.input, ...blocked });
       return;
