@@ -23,3 +23,10 @@ test('one error names all pasted settings', async () => {
   const settings = { 'process.roles': 'broker', 'num.partition': 2, 'controller.quorum.voters': '1@kafka:9093' };
   await expect(createCluster({ settings })).rejects.toThrow(/num.partition .*process.roles.*controller.quorum.voters/s);
 });
+
+test.for(['waitTimeoutMs', 'operationTimeoutMs'])(
+  '%s must be a number, because NaN would never expire',
+  async (name) => {
+    await expect(createCluster({ [name]: Number.NaN })).rejects.toThrow(`invalid ${name} option NaN`);
+  },
+);

@@ -67,10 +67,14 @@ export function impliedListenerOf(texts: Properties): string | undefined {
  */
 export function rejectZookeeperMode(texts: Properties): void {
   if (!texts.has('zookeeper.connect') || texts.has('process.roles')) return;
+  // Confluent's image derives missing listeners from the advertised ones.
+  const derived = texts.has('listeners') ? undefined : texts.get('advertised.listeners');
+  const listeners = derived?.replaceAll(/:\/\/[^,]*:/g, '://:');
   throw new ConfigError(
     'zookeeper.connect',
     'ZooKeeper mode is not supported. For a single broker, remove zookeeper.connect and broker.id ' +
       "(KAFKA_ZOOKEEPER_CONNECT and KAFKA_BROKER_ID, or KAFKA_CFG_* in a service for Bitnami's image). " +
+      (listeners === undefined ? '' : `Also set KAFKA_LISTENERS=${listeners} for the advertised listeners. `) +
       'For a cluster, replace them with KAFKA_PROCESS_ROLES, KAFKA_NODE_ID, KAFKA_CONTROLLER_QUORUM_VOTERS and ' +
       'KAFKA_CONTROLLER_LISTENER_NAMES, and add the controller listener to KAFKA_LISTENERS',
   );

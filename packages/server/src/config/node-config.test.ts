@@ -73,6 +73,20 @@ test('the first error for a ZooKeeper configuration names the variables to chang
   );
 });
 
+test("the advice for Confluent's ZooKeeper service makes the node listen on each advertised port", () => {
+  const service = {
+    'advertised.listeners': 'PLAINTEXT://kafka:29092,PLAINTEXT_HOST://localhost:9092',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',
+  };
+  const listeners = 'PLAINTEXT://:29092,PLAINTEXT_HOST://:9092';
+  const withZookeeper = texts({ ...service, 'zookeeper.connect': 'zookeeper:2181', 'broker.id': '1' });
+  expect(() => nodeConfigOf(withZookeeper)).toThrow(`Also set KAFKA_LISTENERS=${listeners} `);
+  expect(nodeConfigOf(texts({ ...service, listeners })).brokerListeners).toMatchObject([
+    { port: 29092 },
+    { port: 9092 },
+  ]);
+});
+
 test('a single-node cluster uses the CONTROLLER listener if one is configured', () => {
   const config = nodeConfigOf(texts({ listeners: 'PLAINTEXT://:9292,CONTROLLER://:9293' }));
   expect(config.controllerListeners).toEqual([{ listenerName: 'CONTROLLER', host: '', port: 9293 }]);
