@@ -54,9 +54,10 @@ function exceedsSpan(active: ActiveSegment, { maxTimestamp }: Incoming, spanMs: 
   const openMs = wallNow - createdAt;
   if (firstTimestamp < 0 || maxTimestamp < 0) return openMs > spanMs;
   if (maxTimestamp - firstTimestamp > spanMs) return true;
+  if (firstTimestamp <= wallNow) return false;
   // A future timestamp must not keep the segment active, because DeleteRecords could then never remove all of it.
-  const startsInFuture = firstTimestamp > wallNow && firstTimestamp - maxTimestamp > spanMs;
-  return startsInFuture && openMs > Math.min(spanMs, futureSegmentMs);
+  const isOutlier = firstTimestamp - maxTimestamp > spanMs;
+  return openMs > (isOutlier ? Math.min(spanMs, futureSegmentMs) : spanMs);
 }
 
 /**

@@ -31,3 +31,14 @@ test('alternating future and present timestamps do not cause a segment for each 
   }
   expect(log.segments()).toHaveLength(2);
 });
+
+test('a segment whose records all have the same future timestamp rolls after segment.ms', async () => {
+  const fixture = await LogFixture.open({ config: { messageTimestampAfterMaxMs: Infinity } });
+  const log = fixture.log();
+  const records = [{ key: null, value: null, timestamp: fixture.world.clock.wall() + 365 * dayMs }];
+  for (let day = 0; day < 10; day++) {
+    await fixture.put(log, [], { records });
+    fixture.world.time.work(dayMs);
+  }
+  expect(log.segments()).toHaveLength(2);
+});
