@@ -73,7 +73,6 @@ export class TransactionRunner {
       return await result;
     } finally {
       signal?.removeEventListener('abort', interrupt);
-      if (call.isInCallback) this.#report(call, 'the callback of a canceled call has not returned');
       void Promise.allSettled([call.step]).then(() => this.#remove(call));
     }
   }
@@ -101,23 +100,27 @@ export class TransactionRunner {
 
   async #awaitEarlierCalls({ first, interruption }: Call): Promise<void> {
     const { cluster, timeoutMs } = this.#options;
+    this.#watchRunningCall();
     const timer = cluster.world.timers.after(timeoutMs, () => {
       const text = `Waiting for the earlier transactions of ${this.#transactions.id} timed out after ${timeoutMs} ms`;
       const advice = 'Use more producers, and do not call transaction() in a transaction callback';
-      const [running] = this.#calls;
-      if (running?.isInCallback === true) this.#report(running, 'calls time out while one callback is running');
       first.reject(new KafkaError('TIMED_OUT', `${text} (transactionTimeoutMs). ${advice}`));
     });
     await untilAborted(first.promise, interruption.signal).finally(() => timer.cancel());
   }
 
-  /** Reports a callback to the health check if it keeps blocking the producer. A slow one alone is no problem. */
-  #report(call: Call, reason: string): void {
-    const { cluster, problems } = this.#options;
-    if (this.#closeReason !== undefined) return;
-    const reportAt = cluster.world.clock.monotonic() + unresponsiveAfterMs;
-    const text = blockedText(`The next transaction of ${this.#transactions.id}`, reason);
-    problems.watch(call, (now) => (now > reportAt ? text : []));
+  /** Reports a callback that blocks other calls although its transaction is over. A slow one alone is no problem. */
+  #watchRunningCall(): void {
+    const { cluster, problems, timeoutMs } = this.#options;
+    const [running] = this.#calls;
+    if (running === undefined || this.#closeReason !== undefined) return;
+    const awaitedSince = cluster.world.clock.monotonic();
+    const reason = 'an earlier callback has not returned, although its transaction was canceled or has timed out';
+    problems.watch(running, (now) => {
+      const isOver = running.interruption.signal.aborted || now - awaitedSince > timeoutMs;
+      const isBlocking = running.isInCallback && isOver && now - awaitedSince > unresponsiveAfterMs;
+      return isBlocking ? blockedText(`The next transaction of ${this.#transactions.id}`, reason) : [];
+    });
   }
 
   #remove(call: Call): void {
@@ -125,6 +128,7 @@ export class TransactionRunner {
     this.#calls.delete(call);
     const [next] = this.#calls;
     next?.first.resolve();
+    if (this.#calls.size > 1) this.#watchRunningCall();
   }
 
   async #transact<Result>(work: Work<Result>, call: Call): Promise<Result> {

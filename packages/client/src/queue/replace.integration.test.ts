@@ -86,6 +86,10 @@ test.concurrent('calls that wait to replace a job share the request of the lates
   expect(await Promise.all(calls)).toEqual(calls.map(() => ({ id: 'a', isDuplicate: false })));
   expect([requests, (await queue.get('a'))?.value]).toEqual([2, 99]);
 
+  const failing = other.queue<string>('jobs');
+  const [, , tooLarge] = await Promise.allSettled([add(0), add(1), failing.add('x'.repeat(2 ** 25), replace)]);
+  expect([tooLarge.status, (await queue.get('a'))?.value]).toEqual(['rejected', 1]);
+
   const bulk = [
     { id: 'a', value: 3 },
     { id: 'b', value: 3 },

@@ -3,78 +3,87 @@
  * A job has one replacement in flight. Of the calls that wait to replace only that job, just the latest is sent.
  */
 import type { World } from '@tidelog/base';
+import { bindCallbacks } from '../async-context.ts';
 import { within, type RetryDeadline } from '../cluster/retry-deadline.ts';
 import type { AddedJob } from './results.ts';
 
-type Replace = () => Promise<AddedJob[]>;
+type Result = Promise<AddedJob[]>;
 
-/** The calls that share one request. */
-interface Step {
-  /** The calls that still wait, in call order. */
-  readonly calls: Set<Replace>;
-  /** Resolves with the call that is sent, once the earlier steps have ended. */
-  readonly chosen: Promise<Replace | undefined>;
-  readonly result: Promise<AddedJob[]>;
+interface WaitingCall {
+  readonly replace: () => Result;
+  /** Ends the wait with the result of this call's request, or of the request that has superseded it. */
+  readonly onResult: (result: Result) => void;
 }
 
 export class ReplacementOrder {
   readonly #world: World;
   /** By key, resolves when all pending replacements of that job have ended. */
   readonly #ended = new Map<string, Promise<unknown>>();
-  /** By key, the job's last step, if it replaces no other job and has not started. */
-  readonly #joinable = new Map<string, Step>();
+  /** By key, the job's last group of calls, if they replace no other job and none has been sent. */
+  readonly #joinable = new Map<string, Set<WaitingCall>>();
 
   constructor(world: World) {
     this.#world = world;
   }
 
-  /** Each key identifies a queue and a job ID. A superseded call has the outcome of the call that is sent. */
-  async run(keys: readonly string[], deadline: RetryDeadline, replace: Replace): Promise<AddedJob[]> {
+  /** Each key identifies a queue and a job ID. */
+  async run(keys: readonly string[], deadline: RetryDeadline, replace: () => Result): Result {
     const earlier = new Set(keys.flatMap((key) => this.#ended.get(key) ?? []));
     if (earlier.size === 0) return await this.#register(keys, replace());
-    const step = this.#stepFor(keys, earlier);
-    step.calls.add(replace);
+    const waited = Promise.withResolvers<{ readonly result: Result }>();
+    const call = bindCallbacks({ replace, onResult: (result: Result) => waited.resolve({ result }) });
+    const group = this.#groupFor(keys, earlier);
+    group.add(call);
+    const limited = within(this.#world, deadline.remainingMs, waited.promise).catch(() => {
+      throw deadline.timedOut('Waiting for another replacement of the job');
+    });
     try {
-      if ((await this.#until(deadline, step.chosen)) === replace) return await step.result;
-      await this.#until(deadline, Promise.allSettled([step.result]));
-      return await step.result;
+      const { result } = await deadline.until(limited);
+      return await result;
     } finally {
-      step.calls.delete(replace);
+      group.delete(call);
+      // This cancels the timer of a call that has left early.
+      call.onResult(Promise.resolve([]));
     }
   }
 
-  #stepFor(keys: readonly string[], earlier: ReadonlySet<Promise<unknown>>): Step {
+  #groupFor(keys: readonly string[], earlier: ReadonlySet<Promise<unknown>>): Set<WaitingCall> {
     const onlyKey = keys.length === 1 ? keys[0] : undefined;
     const joinable = onlyKey === undefined ? undefined : this.#joinable.get(onlyKey);
     if (joinable !== undefined) return joinable;
 
-    const calls = new Set<Replace>();
-    const chosen = Promise.all(earlier).then(() => {
-      if (onlyKey !== undefined && this.#joinable.get(onlyKey)?.calls === calls) this.#joinable.delete(onlyKey);
-      return [...calls].at(-1);
+    const group = new Set<WaitingCall>();
+    const sent = Promise.all(earlier).then(() => {
+      if (onlyKey !== undefined && this.#joinable.get(onlyKey) === group) this.#joinable.delete(onlyKey);
+      return sendLatest(group);
     });
-    const sent = chosen.then((replace) => replace?.() ?? []);
-    const step = { calls, chosen, result: this.#register(keys, sent) };
+    void this.#register(keys, sent);
     for (const key of keys) this.#joinable.delete(key);
-    if (onlyKey !== undefined) this.#joinable.set(onlyKey, step);
-    return step;
+    if (onlyKey !== undefined) this.#joinable.set(onlyKey, group);
+    return group;
   }
 
-  /** Makes later replacements of the jobs wait for `result`. */
-  #register(keys: readonly string[], result: Promise<AddedJob[]>): Promise<AddedJob[]> {
+  /** Makes later replacements of the jobs wait for `work`. */
+  #register<T>(keys: readonly string[], work: Promise<T>): Promise<T> {
     const forget = (): void => {
       for (const key of keys) if (this.#ended.get(key) === ended) this.#ended.delete(key);
     };
-    const ended = result.then(forget, forget);
+    const ended = work.then(forget, forget);
     for (const key of keys) this.#ended.set(key, ended);
-    return result;
+    return work;
   }
+}
 
-  /** `pending` must not reject. */
-  #until<T>(deadline: RetryDeadline, pending: Promise<T>): Promise<T> {
-    const limited = within(this.#world, deadline.remainingMs, pending).catch(() => {
-      throw deadline.timedOut('Waiting for another replacement of the job');
-    });
-    return deadline.until(limited);
+/** Sends the latest call that still waits. If it fails, for example by its own signal, the one before it follows. */
+async function sendLatest(group: ReadonlySet<WaitingCall>): Promise<void> {
+  const calls = [...group];
+  for (let call = calls.pop(); call !== undefined; call = calls.pop()) {
+    if (!group.has(call)) continue;
+    const result = call.replace();
+    call.onResult(result);
+    const [{ status }] = await Promise.allSettled([result]);
+    if (status === 'rejected') continue;
+    for (const superseded of calls) superseded.onResult(result);
+    return;
   }
 }

@@ -178,21 +178,29 @@ test.each<[string, (kafka: Kafka, value: Buffer) => Promise<unknown>]>([
   });
 });
 
-test.each(['a signal', 'the timeout of a waiting call'])('a hung callback is reported after %s', async (trigger) => {
+test.each([
+  { when: 'it was canceled', isCanceled: true, transactionTimeoutMs: 60_000, waiterLeaves: false },
+  { when: 'a waiting call times out', isCanceled: false, transactionTimeoutMs: 5000, waiterLeaves: false },
+  { when: 'the waiting calls have signals', isCanceled: false, transactionTimeoutMs: 5000, waiterLeaves: true },
+])('a hung callback is reported once it blocks a call: $when', async (row) => {
+  const { isCanceled, transactionTimeoutMs, waiterLeaves } = row;
   const { cluster, kafka, warnings, watch } = await start();
   await cluster.run(async () => {
-    const producer = kafka.producer({ transactionalId: 'billing', transactionTimeoutMs: 5000 });
+    const producer = kafka.producer({ transactionalId: 'billing', transactionTimeoutMs });
     const query = Promise.withResolvers<void>();
-    const canceled = new AbortController();
-    const hung = producer.transaction(() => query.promise, { signal: canceled.signal });
-    const settled = Promise.allSettled([hung]);
+    const ofHung = new AbortController();
+    const ofWaiter = new AbortController();
+    const hung = Promise.allSettled([producer.transaction(() => query.promise, { signal: ofHung.signal })]);
+    await cluster.sleep(5000);
+    if (isCanceled) ofHung.abort();
     expect((await watch(30)).join('')).toBe('');
-    if (trigger === 'a signal') canceled.abort();
-    else await expect(producer.transaction(() => undefined)).rejects.toMatchObject({ code: 'TIMED_OUT' });
+    const waiter = Promise.allSettled([producer.transaction(() => undefined, { signal: ofWaiter.signal })]);
+    await cluster.sleep(1000);
+    if (waiterLeaves) ofWaiter.abort();
     expect((await watch(12)).at(-1)).toMatch(/^The next transaction of billing has been blocked.*callback/);
     expect(warnings).toEqual([expect.stringMatching(/^The next transaction of billing/)]);
     query.resolve();
-    await settled;
+    await Promise.all([hung, waiter]);
     expect(await watch(1)).toEqual(['']);
   });
 });
