@@ -157,14 +157,12 @@ class Planner<P extends PlanPartition> {
    * logs themselves take, so that no later move reverses it.
    */
   #moveOffVolume({ partition, position }: Position<P>, volume: DraftVolume): void {
-    const logShare = logShareWith(volume, 0);
-    // Two replicas on one host are better than a disk that the logs themselves fill.
-    const rackKind: RackKind = logShare > this.#draft.limits.shed ? 'declared' : 'inferred';
+    const maxLogShare = logShareWith(volume, 0) - minShareGap;
+    // A full disk stops its replicas, so above the hard limit it is better that two of them share a host.
+    const rackKind: RackKind = usageWith(volume, 0) > this.#draft.limits.cancel ? 'declared' : 'inferred';
     const current = this.#draft.remove(partition, position);
     const racks = { maxRackMates: rackMatesOf(partition, current.broker, rackKind), rackKind };
-    const demand = { ...racks, isOptional: true, maxLogShare: logShare - minShareGap };
-    const cheapest = this.#draft.cheapestReplica(partition, demand);
-    const target = cheapest && losesLastRack(partition, current, cheapest) ? undefined : cheapest;
+    const target = this.#draft.cheapestReplica(partition, { ...racks, isOptional: true, maxLogShare });
     this.#draft.insert(partition, position, target ?? current);
     if (target !== undefined) partition.cause ??= 'disk-usage';
   }
@@ -364,12 +362,6 @@ function replicaAt({ partition, position }: Position<PlanPartition>): DraftRepli
 
 function demandToReplace(partition: DraftPartition, replica: DraftReplica, receivers?: Demand['receivers']): Demand {
   return { maxRackMates: rackMatesOf(partition, replica.broker), isOptional: true, receivers };
-}
-
-/** Returns true if the move would put all replicas into one rack or onto one host. `partition` lacks the replica. */
-function losesLastRack(partition: DraftPartition, from: DraftReplica, to: DraftReplica): boolean {
-  const others = partition.replicas.length;
-  return rackMatesOf(partition, from.broker) < others && rackMatesOf(partition, to.broker) === others;
 }
 
 function fillingDiskOf({ directories }: DraftBroker, volume: DraftVolume, fill: number): FillingDisk {
