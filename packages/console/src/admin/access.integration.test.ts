@@ -123,6 +123,12 @@ const table: readonly Route[] = [
     needs: ['READ', 'GROUP'],
   },
   { route: 'GET /queues/:queue', url: '/queues/ordinary', needs: ['DESCRIBE', 'TOPIC'], status: 404 },
+  {
+    route: 'GET /queues/:queue/schedules',
+    url: '/queues/ordinary/schedules',
+    needs: ['DESCRIBE', 'TOPIC'],
+    status: 404,
+  },
   { route: 'POST /topics', url: '/topics', body: { name: 'orders' }, needs: ['CREATE', 'TOPIC'], status: 409 },
   { route: 'GET /topics/:topic', url: '/topics/orders', needs: ['DESCRIBE', 'TOPIC'] },
   { route: 'GET /groups/:group/history', url: '/groups/orders/history', needs: ['DESCRIBE', 'GROUP'] },
