@@ -135,8 +135,9 @@ test.concurrent('the running mirror warns once that it withholds compaction', as
 
 test.concurrent('verify does not advise deleting a copy whose source alone has compacted', async () => {
   await using mirror = await TestMirror.copied({ records: letters('aab'), config: { 'retention.ms': -1 } });
-  await alter(mirror.target, { 'cleanup.policy': '' });
-  await alter(mirror.source, { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': '86400000' });
+  const deadline = { 'max.compaction.lag.ms': '86400000' };
+  await alter(mirror.target, { 'cleanup.policy': '', ...deadline });
+  await alter(mirror.source, { 'cleanup.policy': 'compact', ...deadline });
   await mirror.from.clock.advance({ days: 2 });
   await eventually(async () => expect(await mirror.verify()).toMatchObject({ records: 2, problems: [] }));
   await alter(mirror.source, { 'cleanup.policy': 'delete' });
