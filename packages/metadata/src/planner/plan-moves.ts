@@ -158,8 +158,11 @@ class Planner<P extends PlanPartition> {
    */
   #moveOffVolume({ partition, position }: Position<P>, volume: DraftVolume): void {
     const maxLogShare = logShareWith(volume, 0) - minShareGap;
-    // A full disk stops its replicas, so above the hard limit it is better that two of them share a host.
-    const rackKind: RackKind = usageWith(volume, 0) > this.#draft.limits.cancel ? 'declared' : 'inferred';
+    const { shed, cancel } = this.#draft.limits;
+    // Two replicas on one host are better than a disk that the logs fill, if another host keeps a replica.
+    const isFilledByLogs = usageWith(volume, 0) > cancel && logShareWith(volume, 0) > shed;
+    const hosts = new Set(partition.replicas.map(({ broker }) => broker.racks.inferred));
+    const rackKind: RackKind = isFilledByLogs && hosts.size > 2 ? 'declared' : 'inferred';
     const current = this.#draft.remove(partition, position);
     const racks = { maxRackMates: rackMatesOf(partition, current.broker, rackKind), rackKind };
     const target = this.#draft.cheapestReplica(partition, { ...racks, isOptional: true, maxLogShare });
