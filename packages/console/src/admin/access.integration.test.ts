@@ -397,11 +397,13 @@ test('throughput includes only the topics that the principal may describe', asyn
 test('a live stream ends when its principal loses READ permission on the topic', async () => {
   const { app, grant } = await start('User:alice', [['ALLOW', 'LITERAL', ['READ', 'TOPIC']]]);
   const { body } = await fetch(`${await app.listen({ host: '127.0.0.1', port: 0 })}/topics/orders/live`);
+  // Lock the body at once: Node cancels an unlocked body when its Response is garbage collected.
+  const pieces = body?.pipeThrough(new TextDecoderStream());
   grant([]);
   await kafka.producer().send('orders', { value: 'secret' });
   let text = '';
-  for await (const piece of body ?? []) {
-    text += Buffer.from(piece).toString();
+  for await (const piece of pieces ?? []) {
+    text += piece;
     if (text.includes('secret')) break;
   }
   app.server.closeAllConnections();
