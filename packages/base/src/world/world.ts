@@ -19,6 +19,8 @@ export interface World {
   readonly network: Network;
   /** If set, replaces the object store that `remote.storage.url` names. */
   readonly bucket?: Bucket | undefined;
+  /** If set, runs the computations that would use the thread pool of Node.js, which does not follow virtual time. */
+  readonly threadPool?: { run<Result>(compute: () => Result): Promise<Result> };
 }
 
 export interface Clock {

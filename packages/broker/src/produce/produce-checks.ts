@@ -5,6 +5,7 @@ import { ErrorCode, type BatchError } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
 import { admitTransaction, type ProduceAdmission } from './produce-admission.ts';
 import type { CheckedTopic, PartitionAppend, ProduceDeps, ProduceState } from './produce-state.ts';
+import { waitForQuota } from './quota-wait.ts';
 
 /** A request identifies a topic by its name or, from `topicIdsSince`, by its ID. */
 type RequestedTopic = Pick<CheckedTopic, 'name' | 'topicId'>;
@@ -18,21 +19,8 @@ export function* chargeQuota(
   { context, bytes }: ProduceState,
 ): Steps<boolean, Promise<void>> {
   if (!quotas.isSet('producer_byte_rate')) return true;
-  let wake: (() => void) | undefined;
-  for (;;) {
-    const delayMs = quotas.admissionDelayMs('producer_byte_rate', context);
-    if (delayMs === 0) break;
-    const woken = Promise.withResolvers<void>();
-    const isFirstWait = wake === undefined;
-    wake = woken.resolve;
-    // A closed connection ends the wait immediately, because no budget bounds its request any longer.
-    if (isFirstWait) context.onClose(() => wake?.());
-    // Wait at most one second before checking again, so that a raised quota is noticed.
-    const timer = replicas.deadlines.after(Math.min(delayMs, 1000), wake);
-    yield woken.promise;
-    replicas.deadlines.cancel(timer);
-    if (context.closed) return false;
-  }
+  const delayMs = (): number => quotas.admissionDelayMs('producer_byte_rate', context);
+  if (!(yield* waitForQuota(replicas.deadlines, context, delayMs))) return false;
   context.throttle(quotas.charge('producer_byte_rate', context, bytes));
   return true;
 }

@@ -9,6 +9,7 @@ import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
 import { PendingProduce, type PartitionResponse } from './pending-produce.ts';
+import type { Recompressor } from './recompressor.ts';
 import type { TopicAppender } from './topic-appender.ts';
 
 export interface ProduceDeps {
@@ -24,6 +25,7 @@ export interface ProduceDeps {
   readonly decompressedUsage: PeakUsage;
   /** Limits the large compressed batches that are validated at once, because each holds its decompressed records. */
   readonly largeBatches: Semaphore;
+  readonly recompressor: Recompressor;
   readonly verifier: TransactionVerifier;
 }
 

@@ -1,16 +1,14 @@
 /**
  * Validates batches before they enter the log, like Kafka's LogValidator. Batches from clients and coordinators get an
- * offset and a leader epoch, and the broker's timestamp or codec if the topic requires it. Replicated batches are
+ * offset and a leader epoch, and the broker's timestamp if the topic requires it. Replicated batches are
  * accepted unchanged after a CRC check. These functions modify nothing except the bytes of the batch.
  */
 import { Chunks, type Steps } from '@tidelog/base';
 import {
   batchHeaderLength,
   codecId,
-  compress,
   ErrorCode,
   isGapBatch,
-  isTooLarge,
   patchBatch,
   patchTimestamps,
   ProtocolError,
@@ -18,7 +16,6 @@ import {
   readControlRecord,
   readEndTxnMarker,
   recordCursor,
-  recordsPayload,
   validateClientFrame,
   validateClientHeader,
   validateRecords,
@@ -27,12 +24,11 @@ import {
   verifyCrc,
   writeBatchHeader,
   type BatchHeader,
-  type Codec,
   type RecordErrors,
   type ValidationOptions,
 } from '@tidelog/protocol';
 import type { LogConfig } from './log-config.ts';
-import type { AppendOptions, RecordError, Rejected } from './outcomes.ts';
+import type { AppendOptions, RecompressedRecords, RecordError, Rejected } from './outcomes.ts';
 import type { TransactionMarker } from './producer-entry.ts';
 
 /** A validated batch with its final offsets. */
@@ -64,20 +60,10 @@ export function reject(error: ErrorCode, detail: string, recordErrors = noRecord
   return { kind: 'rejected', error, detail, recordErrors };
 }
 
-/**
- * Recompression blocks the event loop, and a topic's owner can configure a slow codec and level. To bound the time,
- * these three limits cap the level by the batch's decompressed size. Up to the first limit, any level is allowed. Up to
- * the second, the level is at most the codec's default. Up to the third, the fastest level is used. A larger batch
- * keeps the producer's codec.
- */
-const maxBytesAtAnyLevel = 64 * 1024;
-const maxBytesAtDefaultLevel = 1024 * 1024;
-const maxRecompressedBytes = 2 * 1024 * 1024;
-
 /** Above the default of max.message.bytes, so that ordinary batches are validated in one step. */
 const maxBytesInOneStep = 2 * 1024 * 1024;
 
-/** Validates a client's batch and applies the topic's timestamp type and compression codec. */
+/** Validates a client's batch, and applies the topic's timestamp type and the caller's recompression. */
 export function checkClientBatch(records: Chunks, config: LogConfig, options: AppendOptions): CheckedBatch | Rejected {
   const header = options.header ?? readBatchHeader(records, 0);
   if (header === undefined)
@@ -92,12 +78,13 @@ export function checkClientBatch(records: Chunks, config: LogConfig, options: Ap
   if (errors.error !== ErrorCode.NONE) return reject(errors.error, errors.detail, errors.recordErrors);
   if (isGapBatch(header)) return { kind: 'checked', records, header, logAppendTimeMs: -1 };
   const stamped = stampTime(records, header, config, options, errors.maxTimestamp);
-  return recompressed(stamped, config);
+  const recompressed = options.validated?.recompressed;
+  return fits(recompressed === undefined ? stamped : withRecords(stamped, recompressed), config);
 }
 
 /** Returns true if scanning the records of the batch in one step could block the event loop. */
-export function mayBeLargeBatch({ sizeInBytes, codec }: BatchHeader, config: LogConfig): boolean {
-  return (sizeInBytes > maxBytesInOneStep || codec !== 'none') && sizeInBytes <= config.maxMessageBytes;
+export function mayBeLargeBatch({ sizeInBytes, codec }: BatchHeader): boolean {
+  return sizeInBytes > maxBytesInOneStep || codec !== 'none';
 }
 
 type BatchValidation = Pick<AppendOptions, 'wallNow' | 'decompressed'> & { readonly config: LogConfig };
@@ -142,7 +129,7 @@ function validationOf(
   };
 }
 
-/** Checks a batch from a coordinator in this process. Its records are trusted and not validated. */
+/** Checks a batch from a coordinator in this process. Its records are trusted, and keep their codec. */
 export function checkCoordinatorBatch(
   records: Chunks,
   config: LogConfig,
@@ -156,7 +143,7 @@ export function checkCoordinatorBatch(
     );
   }
   const stamped = stampTime(records, header, config, options, header.maxTimestamp);
-  return options.isVerbatim === true ? stamped : recompressed(stamped, config);
+  return options.isVerbatim === true ? stamped : fits(stamped, config);
 }
 
 function stampTime(
@@ -177,25 +164,10 @@ function stampTime(
   return { kind: 'checked', records, header: patched, logAppendTimeMs: byAppendTime ? time : -1 };
 }
 
-/**
- * Recompresses the batch if the topic's codec differs from the producer's, and checks the size of the result. Control
- * batches are unchanged.
- */
-function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch | Rejected {
+/** Returns the batch with its records in another codec. */
+function withRecords(batch: CheckedBatch, { codec, payload }: RecompressedRecords): CheckedBatch {
   const { header, records } = batch;
-  if (config.compressionType === 'producer' || header.isControl) return fits(batch, config);
-  const codec: Codec = config.compressionType === 'uncompressed' ? 'none' : config.compressionType;
-  if (header.codec === codec) return fits(batch, config);
-  // Copy the records as bytes instead of decoding them, because as objects they could take a hundred times as much
-  // memory.
-  const payload = payloadUpTo(batch, codec === 'none' ? config.maxMessageBytes : maxRecompressedBytes);
-  if (payload === undefined && codec !== 'none') return fits(batch, config);
-  if (payload === undefined) {
-    const detail = `the decompressed batch exceeds max.message.bytes (${config.maxMessageBytes})`;
-    return reject(ErrorCode.MESSAGE_TOO_LARGE, `${detail}, and compression.type is uncompressed`);
-  }
-  const compressed = compress(codec, payload, levelFor(codec, payload.length, config.compressionLevel));
-  const bytes = Buffer.concat([records.contiguous(0, batchHeaderLength), compressed]);
+  const bytes = Buffer.concat([records.contiguous(0, batchHeaderLength), payload]);
   const { baseOffset, partitionLeaderEpoch, lastOffsetDelta, baseTimestamp, maxTimestamp, recordCount } = header;
   const { producerId, producerEpoch, baseSequence } = header;
   writeBatchHeader(bytes, {
@@ -211,25 +183,7 @@ function recompressed(batch: CheckedBatch, config: LogConfig): CheckedBatch | Re
     attributes: (header.attributes & ~7) | codecId(codec),
   });
   const rebuilt = Chunks.of(bytes);
-  return fits({ ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header }, config);
-}
-
-/** Returns the decompressed records, or undefined if they exceed `maxBytes`. */
-function payloadUpTo({ records, header }: CheckedBatch, maxBytes: number): Buffer | undefined {
-  if (header.codec === 'none' && header.sizeInBytes - batchHeaderLength > maxBytes) return undefined;
-  try {
-    return recordsPayload(records, header, maxBytes);
-  } catch (error) {
-    if (isTooLarge(error)) return undefined;
-    throw error;
-  }
-}
-
-/** Returns the compression level for a payload of this size. Undefined stands for the codec's default. */
-function levelFor(codec: Codec, bytes: number, configured: number | undefined): number | undefined {
-  if (bytes <= maxBytesAtAnyLevel) return configured;
-  const maxLevel = bytes > maxBytesAtDefaultLevel ? 1 : codec === 'gzip' ? 6 : 3;
-  return Math.min(configured ?? maxLevel, maxLevel);
+  return { ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header };
 }
 
 function fits(batch: CheckedBatch, config: LogConfig): CheckedBatch | Rejected {

@@ -2,7 +2,6 @@
 import { Chunks } from '@tidelog/base';
 import { batchesOf, buildBatch, ErrorCode, readBatchHeader, recordsOf, verifyCrc } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import type { LogConfig } from '../core/log-config.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { batch, LogFixture, readAll, topicId } from '../testing/log-fixture.ts';
 
@@ -11,44 +10,6 @@ async function stored(fixture: LogFixture, log: PartitionLog): Promise<Chunks> {
 }
 
 const compressible = ['x'.repeat(400), 'x'.repeat(400)];
-
-test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
-  'a batch is recompressed if compression.type is %s',
-  async (codec) => {
-    const fixture = await LogFixture.open({ config: { compressionType: codec } });
-    const log = fixture.log();
-    const input = { producerId: 3, producerEpoch: 1, baseSequence: 0 };
-    await fixture.put(log, ['first']);
-    expect(await fixture.put(log, compressible, input)).toMatchObject({
-      kind: 'accepted',
-      firstOffset: 1,
-      lastOffset: 2,
-    });
-    expect(await fixture.put(log, compressible, input)).toMatchObject({ kind: 'duplicate', firstOffset: 1 });
-    const found = [...batchesOf(await stored(fixture, log))];
-    const header = found[1]?.header;
-    expect(header).toMatchObject({ codec, baseOffset: 1, ...input, recordCount: 2 });
-    if (header === undefined || found[1] === undefined) return;
-    expect(verifyCrc(found[1].bytes, 0, header)).toBe(true);
-    const records = [...recordsOf(found[1].bytes, header)];
-    expect(records.map(({ offset, value }) => `${offset}=${value?.toString()}`)).toEqual([
-      `1=${compressible[0]}`,
-      `2=${compressible[1]}`,
-    ]);
-  },
-);
-
-test('max.message.bytes applies both before and after recompression', async () => {
-  const config: Partial<LogConfig> = { compressionType: 'uncompressed', maxMessageBytes: 500 };
-  const fixture = await LogFixture.open({ config });
-  const log = fixture.log();
-  expect(await fixture.put(log, compressible)).toMatchObject({ error: ErrorCode.MESSAGE_TOO_LARGE });
-  const compressed = batch(compressible, { codec: 'gzip' });
-  expect(compressed.byteLength).toBeLessThan(500);
-  expect(fixture.append(log, compressed)).toMatchObject({ kind: 'rejected', error: ErrorCode.MESSAGE_TOO_LARGE });
-  expect(await fixture.put(log, ['small'], { codec: 'gzip' })).toMatchObject({ kind: 'accepted', firstOffset: 0 });
-  expect(readBatchHeader(await stored(fixture, log), 0)?.codec).toBe('none');
-});
 
 test('a bit flip in the batch header is rejected with the retriable CORRUPT_MESSAGE', async () => {
   const fixture = await LogFixture.open();
@@ -248,11 +209,4 @@ test('max.message.bytes does not raise the limit on the decompressed size of a b
     error: ErrorCode.MESSAGE_TOO_LARGE,
     detail: expect.stringContaining('max.decompressed.message.bytes'),
   });
-});
-
-test("a batch that is too large to recompress keeps the producer's codec", async () => {
-  const fixture = await LogFixture.open({ config: { compressionType: 'gzip' } });
-  const log = fixture.log();
-  for (const kibibytes of [2000, 2100]) await fixture.put(log, ['x'.repeat(kibibytes << 10)], { codec: 'zstd' });
-  expect(Array.from(batchesOf(await stored(fixture, log)), ({ header }) => header.codec)).toEqual(['gzip', 'zstd']);
 });

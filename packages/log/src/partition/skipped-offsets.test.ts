@@ -79,14 +79,14 @@ test.for(
   expect(await append(batch)).toMatchObject({ error: ErrorCode.INVALID_RECORD });
 });
 
-test('recompression and LogAppendTime keep the offsets, and leave a gap batch unchanged', async () => {
-  const config = { compressionType: 'gzip', messageTimestampType: 'LogAppendTime' } as const;
+test('LogAppendTime keeps the offsets, and leaves a gap batch unchanged', async () => {
+  const config = { messageTimestampType: 'LogAppendTime' } as const;
   const { append, stored, offsets } = await open({ config });
   await append(gap(10), sparseBatch({ 3: 'a', 700: 'b' }));
   expect(await offsets()).toEqual([13, 710]);
   expect(await stored()).toMatchObject([
     { header: { attributes: 0, maxTimestamp: -1 } },
-    { header: { codec: 'gzip' } },
+    { header: { timestampType: 'LogAppendTime' } },
   ]);
 });
 

@@ -46,9 +46,11 @@ export interface RequestContext {
   reserveResponse(bytes: number): number;
   /**
    * Counts this request toward queued.max.request.bytes until its handler ends or its connection closes. Other clients
-   * wait for that memory, so call it once, after any wait that the client can prolong, such as that for its quota.
+   * wait for that memory, so call it after any wait that the client can prolong, such as that for its quota.
    */
   chargeWrite(): void;
+  /** Reverts `chargeWrite`, for the duration of another such wait. */
+  releaseWrite(): void;
   /**
    * Runs the `steps` iterator to completion, yielding to the event loop whenever it has run for a few milliseconds. No
    * later request on this connection starts until it is done, not even a pipelined request, so it may do work that must

@@ -282,6 +282,14 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     this.#onHandled = () => writeBytes.release(heldBytes);
   }
 
+  releaseWrite(): void {
+    // After the connection has closed, the request is charged to the budget of abandoned requests instead.
+    if (this.closed) return;
+    this.#onHandled?.();
+    this.#onHandled = undefined;
+    this.#isWithinWriteLimit = false;
+  }
+
   /** Charges the request until its handler ends, because the handler holds it even after its connection has closed. */
   chargeWhileHandling(budget: ByteBudget, deadlines: Deadlines): void {
     if (!this.#isHandling) return;

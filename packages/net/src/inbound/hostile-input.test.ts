@@ -276,6 +276,22 @@ test('a response larger than the socket buffer arrives complete', async () => {
   expect(decoded.brokers.length).toBe(100);
 });
 
+test('a write does not count toward queued.max.request.bytes while it is released', async () => {
+  const budgets = new NetworkBudgets(world, { queuedMaxRequestBytes: 500 });
+  const broker = await start({ budgets });
+  const { started, writes } = broker.bench;
+  broker.connect().produce(`wait ${'x'.repeat(500)}`);
+  await until(() => started.length === 1);
+  const charged = budgets.writeBytes.used;
+  broker.connect().send(framed(Buffer.concat([good.subarray(4), Buffer.alloc(70_000)])));
+  const [write] = writes;
+  write?.releaseWrite();
+  await until(() => started.length === 2);
+  expect(budgets.writeBytes.used).toBe(0);
+  write?.chargeWrite();
+  expect(budgets.writeBytes.used).toBe(charged);
+});
+
 test('clients that exhaust queued.max.request.bytes do not block the requests of other nodes', async () => {
   const budgets = new NetworkBudgets(world, { queuedMaxRequestBytes: 500 });
   const broker = await start({ budgets });

@@ -50,6 +50,8 @@ export class ScriptedHandlers {
   /** The names of the started calls, in order: the group ID of a Heartbeat or the transactional ID of a Produce. */
   readonly started: string[] = [];
   readonly contexts: RequestContext[] = [];
+  /** The contexts of the Produce requests. */
+  readonly writes: RequestContext[] = [];
   metadataResponses = 0;
   readonly #settle = new Map<string, () => void>();
 
@@ -89,6 +91,7 @@ const produce = handler(
   (bench: ScriptedHandlers, request, context) => {
     const name = request.transactionalId ?? '';
     bench.started.push(name);
+    bench.writes.push(context);
     context.chargeWrite();
     if (request.acks === 0) return noResponse;
     return bench.serve(name, context).then(() => ({ responses: [], throttleTimeMs: name.length }));

@@ -51,7 +51,9 @@ export function zstdCompress(bytes: Buffer, level: number = defaultLevel): Buffe
 }
 
 export async function zstdCompressAsync(bytes: Buffer, level: number = defaultLevel): Promise<Buffer> {
-  return await promisify<Buffer, zlib.ZstdOptions, Buffer>(zlib.zstdCompress)(bytes, compressOptions(bytes, level));
+  // Without the size of its input, level 22 allocates 700 MiB for its tables and window.
+  const options = { ...compressOptions(bytes, level), pledgedSrcSize: bytes.length };
+  return await promisify<Buffer, zlib.ZstdOptions, Buffer>(zlib.zstdCompress)(bytes, options);
 }
 
 /** Decompresses into a shared buffer. The result is valid only until the next decompression. */

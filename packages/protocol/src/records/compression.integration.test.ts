@@ -163,6 +163,11 @@ describe('snappy', () => {
 });
 
 describe('zstd', () => {
+  test('asynchronous compression declares the content size, which bounds its memory', async () => {
+    const bytes = new SeededRandom(1).bytes(5000);
+    expect(await compressAsync('zstd', bytes, 22)).toEqual(compress('zstd', bytes, 22));
+  });
+
   test('a window larger than 128 MiB is rejected', () => {
     const frame = Buffer.from('28b52ffd00a8010000', 'hex');
     expect(codeOf(() => decompress('zstd', frame, mebibyte))).toBe(ErrorCode.CORRUPT_MESSAGE);

@@ -47,6 +47,11 @@ export class ClientQuotas implements MetadataPublisher {
   readonly #meters: Readonly<Record<QuotaKey, QuotaMeters>>;
   /** Connection rate quotas. The IP address is stored in the `user` field. */
   readonly #connections: QuotaMeters;
+  /**
+   * Paces the tasks of each client by its `request_percentage`. The meter of the requests cannot do that: it forgives
+   * a throttle time above one window, as in Kafka, and busy connections would keep the tasks waiting indefinitely.
+   */
+  readonly #tasks: QuotaMeters;
   readonly #exemptTime: WindowedRate;
   readonly #windowMs: Millis;
 
@@ -75,6 +80,7 @@ export class ClientQuotas implements MetadataPublisher {
       }),
     };
     this.#connections = new QuotaMeters({ windows, burstMs: windowMs, initialCreditMs: windowMs });
+    this.#tasks = new QuotaMeters({ windows, burstMs: timeMs, initialCreditMs: timeMs });
     this.#exemptTime = new WindowedRate(windows);
     this.#registerMetrics(metrics);
   }
@@ -92,6 +98,7 @@ export class ClientQuotas implements MetadataPublisher {
       for (const kind of Object.keys(resources) as QuotaKey[]) {
         this.#meters[kind].setQuota(client, quotas?.values.get(kind));
       }
+      this.#tasks.setQuota(client, quotas?.values.get('request_percentage'));
     }
   }
 
@@ -135,6 +142,21 @@ export class ClientQuotas implements MetadataPublisher {
   /** Records the event loop time that a request used and returns the client's throttle time. */
   recordRequestTime(request: QuotaRequest, busyMs: Millis): Millis {
     return this.charge('request_percentage', request, percentOf(busyMs));
+  }
+
+  /**
+   * Records the time of a task that ran for the client outside its requests, such as a schedule's occurrence or a
+   * compression in the thread pool. It counts like request time, and returns the client's throttle time.
+   */
+  recordTaskTime(request: QuotaRequest, busyMs: Millis): Millis {
+    if (!this.hasRequestQuota) return 0;
+    this.#tasks.charge(clientOf(request), percentOf(busyMs), this.#clock.monotonic());
+    return this.recordRequestTime(request, busyMs);
+  }
+
+  /** Returns how long the client's next task must wait for its request quota, or 0 if it can start. */
+  taskDelayMs(request: QuotaRequest): Millis {
+    return this.hasRequestQuota ? this.#tasks.throttleMs(clientOf(request), this.#clock.monotonic()) : 0;
   }
 
   /** Returns the client's remaining throttle time under its request quota. */

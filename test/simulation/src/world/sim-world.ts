@@ -16,10 +16,17 @@ export interface SimWorldOptions {
   readonly bucket?: Bucket | undefined;
 }
 
+/** The time that a computation takes in the thread pool. */
+const computationMs = 5;
+
 export function createSimWorld(options: SimWorldOptions): World {
   const { scheduler, owner, network, host, wall, volumes, random, bucket } = options;
+  const timers = new SimTimers(scheduler, owner, { random: random.fork(), drift: wall.drift });
   return {
-    timers: new SimTimers(scheduler, owner, { random: random.fork(), drift: wall.drift }),
+    timers,
+    threadPool: {
+      run: (compute) => new Promise<void>((resolve) => void timers.after(computationMs, resolve)).then(compute),
+    },
     random: random.fork(),
     clock: new SimClock(scheduler, owner, { wall, random: random.fork() }),
     disk: new MountedDisk(volumes, owner),
