@@ -17,6 +17,7 @@ function cluster(policy: TestSettings): CoreHarness {
 }
 
 const rules = (...entries: string[]) => ({ 'topic.policy.allowed.configs': entries });
+const minSegment = rules('segment.bytes=16777216..');
 
 test.each<[TestSettings, Partial<NewTopic>, number]>([
   [{ 'topic.policy.min.replication.factor': 2 }, {}, POLICY_VIOLATION],
@@ -31,6 +32,19 @@ test.each<[TestSettings, Partial<NewTopic>, number]>([
   [rules('cleanup.policy=delete'), { configs: { 'cleanup.policy': 'delete,compact' } }, POLICY_VIOLATION],
   [rules('cleanup.policy=delete|compact'), { configs: { 'cleanup.policy': 'delete,compact' } }, NONE],
   [rules('preallocate=false'), { configs: { preallocate: 'TRUE' } }, POLICY_VIOLATION],
+  [rules('segment.bytes=1073741824..2147483647', 'segment.ms=604800000..'), {}, NONE],
+  [minSegment, { configs: { 'internal.segment.bytes': '16777215' } }, POLICY_VIOLATION],
+  [minSegment, { configs: { 'internal.segment.bytes': '16777216' } }, NONE],
+  [minSegment, { configs: { 'segment.index.bytes': '4' } }, POLICY_VIOLATION],
+  [minSegment, { configs: { 'segment.index.bytes': '49163' } }, POLICY_VIOLATION],
+  [minSegment, { configs: { 'segment.index.bytes': '49164' } }, NONE],
+  [minSegment, { configs: { 'segment.index.bytes': '49164', 'index.interval.bytes': '0' } }, POLICY_VIOLATION],
+  [minSegment, { configs: { 'index.interval.bytes': '0' } }, NONE],
+  [rules('segment.bytes=1073741824|16777216'), { configs: { 'segment.index.bytes': '4' } }, POLICY_VIOLATION],
+  [rules('segment.bytes=..1073741824'), { configs: { 'segment.index.bytes': '4' } }, NONE],
+  [rules('segment.ms=1000..'), { configs: { 'segment.ms': '2000', 'segment.jitter.ms': '1001' } }, POLICY_VIOLATION],
+  [rules('segment.ms=1000..'), { configs: { 'segment.ms': '2000', 'segment.jitter.ms': '1000' } }, NONE],
+  [{}, { configs: { 'segment.index.bytes': '4', 'internal.segment.bytes': '100' } }, NONE],
 ])('CreateTopics checks the policy, except for internal topics (%#)', (policy, topic, errorCode) => {
   const harness = cluster(policy);
   expect(harness.createTopic('t', topic, true).errorCode).toBe(errorCode);
@@ -71,7 +85,7 @@ test('a reassignment cannot reduce the replicas below the minimum', () => {
 });
 
 test.each([decideAlterConfigs, decideIncrementalAlterConfigs])('config changes follow the policy (%#)', (decide) => {
-  const harness = cluster(rules('retention.ms=10..1000'));
+  const harness = cluster(rules('retention.ms=10..1000', 'segment.bytes=2000000..'));
   harness.createTopic('t', { configs: { 'retention.ms': '10' } });
   const alter = (resourceType: number, resourceName: string, name: string, value: string | null) => {
     const isRemoved = value === null && decide === decideAlterConfigs;
@@ -85,6 +99,7 @@ test.each([decideAlterConfigs, decideIncrementalAlterConfigs])('config changes f
   expect(alter(TOPIC, 't', 'retention.ms', '1000')).toBe(NONE);
   expect(alter(BROKER, '1', 'log.retention.ms', '1001')).toBe(POLICY_VIOLATION);
   expect(alter(BROKER, '1', 'log.segment.bytes', '2000000')).toBe(NONE);
+  expect(alter(BROKER, '1', 'log.index.size.max.bytes', '4')).toBe(POLICY_VIOLATION);
 });
 
 test.each([
