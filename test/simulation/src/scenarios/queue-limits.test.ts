@@ -172,6 +172,28 @@ test('accepted schedules keep firing when another queue takes their share of the
   });
 });
 
+test('request_percentage delays the schedules of its client, and of no other', async () => {
+  const { cluster, run } = await start(1);
+  const count = 100;
+  const declare = (name: string) =>
+    run(async (kafka) => {
+      for (let id = 0; id < count; id++) await kafka.queue(name).schedule(`s${id}`, 'x', { cron: '0 0 1 1 *' });
+    });
+  const waitingIn = (name: string) => run(async (kafka) => (await kafka.queue(name).describe())?.waiting);
+  await declare('limited');
+  await declare('unlimited');
+  await run((kafka) => kafka.admin.alterClientQuotas({ clientId: 'c1' }, { request_percentage: 0.05 }));
+  // Computation takes no virtual time, except for slow clock reads.
+  const { wall } = must(cluster.nodes[0]);
+  wall.clockReadMs = 0.1;
+  wall.offsetMs += 366 * 86_400_000;
+  await cluster.runUntil(() => false, 3000);
+  expect(await waitingIn('unlimited')).toBe(count);
+  expect(await waitingIn('limited')).toBeLessThan(count / 2);
+  await cluster.runUntil(() => false, 120_000);
+  expect(await waitingIn('limited')).toBe(count);
+});
+
 test('one read of the log serves many jobs that were added one at a time', async () => {
   const { cluster, run } = await start(1);
   await run(async (kafka, application) => {

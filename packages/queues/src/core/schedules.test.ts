@@ -1,0 +1,74 @@
+import { buildBatch } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { Decision, ScheduleValue } from './queue-records.ts';
+import { Schedules, type Definition, type Schedule } from './schedules.ts';
+
+const template = buildBatch({ records: [{ key: Buffer.from('s'), value: Buffer.from('1'), timestamp: 0 }] });
+const owner = { principal: 'User:a', clientId: '', remoteAddress: '', listenerName: '' };
+const hourly: Definition = { id: 's', cron: '0 * * * *', timeZone: 'UTC', everyMs: 0, template, ...owner };
+const hourMs = 3_600_000;
+const at = (wall: number): Decision => new Decision(0, wall, wall);
+
+function declared(...definitions: Partial<Definition>[]): Schedules {
+  const schedules = new Schedules();
+  for (const definition of definitions) schedules.declare({ ...hourly, ...definition }, at(0));
+  return schedules;
+}
+
+/** Fires the due schedules. Returns the IDs of those that were attempted, and of those that added a job. */
+function fireDue(schedules: Schedules, wall: number, isThrottled: (schedule: Schedule) => boolean) {
+  const attempted: string[] = [];
+  const fired: string[] = [];
+  const throttle = (schedule: Schedule): number => {
+    attempted.push(schedule.id);
+    return isThrottled(schedule) ? 1000 : 0;
+  };
+  while (schedules.nextAt <= wall) {
+    const result = schedules.fire(at(wall), throttle, () => false);
+    if (result !== undefined) fired.push(...attempted.slice(-1));
+  }
+  return { attempted, fired: fired.sort() };
+}
+
+test.for(['Europe/Berlin', 'etc/gmt+5', 'UTC', '+01:00', '-0930', '+05:45', '+14'])('%s is a time zone', (timeZone) =>
+  expect(declared({ timeZone }).size).toBe(1),
+);
+
+test.for(['+01:07', '+23:00', '\u221201:00', 'Europe/Atlantis'])('%s is not a time zone', (timeZone) => {
+  expect(() => declared({ timeZone })).toThrow(/time ?zone/i);
+});
+
+test('a stored schedule with another offset still fires, and can be declared again', () => {
+  const stored = { ...hourly, timeZone: '+01:07' };
+  const schedules = new Schedules();
+  schedules.replay('s', ScheduleValue.encode({ ...stored, nextAt: 0, computedAt: 0, addedAt: -1 }, 0).toBuffer());
+  schedules.declare(stored, at(0));
+  expect(fireDue(schedules, 0, () => false).fired).toEqual(['s']);
+  expect(schedules.nextAt).toBe(53 * 60_000);
+});
+
+test("only one of a principal's throttled schedules is retried at a time, and all fire afterward", () => {
+  const schedules = declared({ id: 'a1' }, { id: 'a2' }, { id: 'a3' }, { id: 'b', principal: 'User:b' });
+  const isThrottled = ({ principal }: Schedule): boolean => principal === 'User:a';
+  expect(fireDue(schedules, hourMs, isThrottled).fired).toEqual(['b']);
+  const retried = [1, 2, 3].map((seconds) => fireDue(schedules, hourMs + 1000 * seconds, isThrottled).attempted);
+  expect(retried.map(String).sort()).toEqual(['a1', 'a2', 'a3']);
+  expect(fireDue(schedules, hourMs + 3999, () => false).fired).toEqual([]);
+  expect(fireDue(schedules, hourMs + 4000, () => false).fired).toEqual(['a1', 'a2', 'a3']);
+  expect(schedules.nextAt).toBe(2 * hourMs);
+});
+
+test.for(['a1', 'a2', 'a3'])('the other throttled schedules still fire after %s is removed or declared', (id) => {
+  const ids = ['a1', 'a2', 'a3'];
+  const throttled = (): Schedules => {
+    const schedules = declared(...ids.map((one) => ({ id: one })));
+    fireDue(schedules, hourMs, () => true);
+    return schedules;
+  };
+  const removed = throttled();
+  removed.remove(id, at(hourMs));
+  expect(fireDue(removed, hourMs + 1000, () => false).fired).toEqual(ids.filter((one) => one !== id));
+  const redeclared = throttled();
+  redeclared.declare({ ...hourly, id, principal: 'User:b' }, at(hourMs));
+  expect(fireDue(redeclared, hourMs + 1000, () => false).fired).toEqual(ids);
+});
