@@ -1,8 +1,9 @@
-import { Chunks, must, SeededRandom, type Steps } from '@tidelog/base';
+import { Chunks, must, Scheduler, SeededRandom, type Steps } from '@tidelog/base';
 import { defaultLogConfig, Semaphore, validateLargeBatch, validateSmallBatch, type LogConfig } from '@tidelog/log';
 import { batchHeaderLength, buildBatch, ErrorCode, Produce, readBatchHeader, type Codec } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { produce } from '../testing/client.ts';
+import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
@@ -107,12 +108,28 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
     const { clock } = broker.world;
     const now = clock.monotonic();
     const stoppedClock = vi.spyOn(clock, 'monotonic').mockReturnValue(now);
+    const unspent = vi.spyOn(Scheduler.of(broker.world), 'mustYield', 'get').mockReturnValue(false);
     const pending = [small, expanding].map((records) => produce(broker, { topicId, records }));
+    unspent.mockRestore();
     stoppedClock.mockRestore();
     expect(broker.replicas.get('events', 0)?.log?.nextOffset).toBe(20);
     expect(await Promise.all(pending)).toMatchObject([{ baseOffset: 10 }, { baseOffset: 20 }]);
   },
 );
+
+test('only a compressed batch waits for the next iteration if the time budget is spent', async () => {
+  const cluster = await TestCluster.start({ brokers: 1 });
+  onTestFinished(() => cluster.stop());
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
+  const broker = cluster.broker(1);
+  await produce(broker, { topicId });
+  const spent = vi.spyOn(Scheduler.of(broker.world), 'mustYield', 'get').mockReturnValue(true);
+  const pending = (['zstd', 'none'] as const).map((codec) =>
+    produce(broker, { topicId, records: batchOf(['x'], { codec }) }),
+  );
+  spent.mockRestore();
+  expect(await Promise.all(pending)).toMatchObject([{ baseOffset: 2 }, { baseOffset: 1 }]);
+});
 
 test('a slow gzip batch is validated in steps even if most of it has no output', async () => {
   const batch = buildBatch({ records: [{ key: null, value: null, timestamp }], codec: 'gzip' });

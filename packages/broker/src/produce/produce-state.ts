@@ -13,7 +13,7 @@ import type { Recompressor } from './recompressor.ts';
 import type { TopicAppender } from './topic-appender.ts';
 
 export interface ProduceDeps {
-  readonly world: Pick<World, 'clock'>;
+  readonly world: Pick<World, 'clock' | 'timers'>;
   readonly store: Pick<LogStore, 'producerRules'>;
   readonly replicas: Replicas;
   readonly service?: TopicAppender | undefined;

@@ -77,15 +77,8 @@ export class Recompressor {
 
   /** Returns undefined if the connection closes while the batch waits. */
   *recompress(batch: Recompression, context: RequestContext): RecompressionSteps<RecompressedRecords | undefined> {
-    const payload = isCheap(batch) ? yield* this.#onEventLoop(batch) : yield* this.#afterWaiting(batch, context);
+    const payload = isCheap(batch) ? compressAtOnce(batch) : yield* this.#afterWaiting(batch, context);
     return payload && { codec: batch.to, payload };
-  }
-
-  *#onEventLoop(batch: Recompression): RecompressionSteps<Buffer> {
-    // Every request may run its first step at once, and many connections must not add up to a stall.
-    if (this.#scheduler.mustYield) yield this.#scheduler.yield();
-    // Run all steps now, so that no waiting request holds decompressed records.
-    return compress(batch.to, runSteps(payloadOf(batch)), batch.level);
   }
 
   *#afterWaiting(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | undefined> {
@@ -130,6 +123,11 @@ export class Recompressor {
 function isCheap({ records, to, level = 0, payloadBytes }: Recompression): boolean {
   const limit = cheapLimits[to];
   return level <= limit.level && Math.max(payloadBytes, records.byteLength - batchHeaderLength) <= limit.bytes;
+}
+
+/** It does not yield, so that no waiting request holds decompressed records. */
+function compressAtOnce(batch: Recompression): Buffer {
+  return compress(batch.to, runSteps(payloadOf(batch)), batch.level);
 }
 
 /** Returns the records as bytes, because as objects they could take a hundred times as much memory. */

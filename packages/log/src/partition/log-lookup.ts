@@ -2,8 +2,8 @@
  * Finds records by timestamp, using the time indexes and a scan of the batches. If a segment is unreadable before the
  * match, the lookup fails: returning a later offset, or none, would make the consumer skip records.
  */
-import { DiskError } from '@tidelog/base';
-import { recordCursor, type Record } from '@tidelog/protocol';
+import { DiskError, Scheduler } from '@tidelog/base';
+import { scanRecords, type Record, type RecordCursor } from '@tidelog/protocol';
 import { maxStoredPayloadBytes } from '../core/log-config.ts';
 import type { TimestampedOffset } from '../core/outcomes.ts';
 import { scanSegment, type ScannedBatch, type ScanOptions } from '../segment/segment-scan.ts';
@@ -58,15 +58,14 @@ async function findInSegment(
 ): Promise<TimestampedOffset | undefined> {
   const from = await verifiedPositionBeforeTime(segment, timestamp);
   let found: TimestampedOffset | undefined;
-  const visit = ({ header, bytes }: ScannedBatch): boolean => {
+  const visit = (batch: ScannedBatch): boolean | Promise<boolean> => {
+    const { header } = batch;
     if (header.maxTimestamp < timestamp || header.lastOffset < state.offsets.localStart) return false;
-    const record = recordCursor(bytes, header, { maxBytes: maxStoredPayloadBytes(state.config) });
-    while (record.next()) {
-      if (record.timestamp < timestamp || record.offset < state.offsets.localStart) continue;
+    return scanBatch(state, batch, (record) => {
+      if (record.timestamp < timestamp || record.offset < state.offsets.localStart) return false;
       found = describe(record, header.partitionLeaderEpoch);
       return true;
-    }
-    return false;
+    });
   };
   await scanWhole(segment, { from, until: visit });
   return found;
@@ -82,18 +81,15 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
   for (const segment of segments.sort((a, b) => b.maxTimestamp - a.maxTimestamp)) {
     if (!isLater({ timestamp: segment.maxTimestamp, offset: segment.baseOffset }, best)) break;
     const { timestamp, offset } = segment.indexes.newest;
-    const inspect = ({ header, bytes }: ScannedBatch): boolean => {
-      const record = recordCursor(bytes, header, { maxBytes: maxStoredPayloadBytes(state.config) });
-      while (record.next()) {
-        if (record.offset < start) continue;
-        if (isLater(record, best)) best = describe(record, header.partitionLeaderEpoch);
-        if (record.timestamp >= timestamp) return true;
-      }
-      return false;
-    };
+    const inspect = (batch: ScannedBatch): Promise<boolean> =>
+      scanBatch(state, batch, (record) => {
+        if (record.offset < start) return false;
+        if (isLater(record, best)) best = describe(record, batch.header.partitionLeaderEpoch);
+        return record.timestamp >= timestamp;
+      });
     // Compare whole batches by their headers, because one read can hold gigabytes of compressed records.
     let newest: ScannedBatch | undefined;
-    const visit = (batch: ScannedBatch): boolean => {
+    const visit = (batch: ScannedBatch): boolean | Promise<boolean> => {
       const { baseOffset, lastOffset, maxTimestamp, recordCount } = batch.header;
       if (lastOffset < start || recordCount === 0) return false;
       if (baseOffset < start) return inspect(batch);
@@ -101,7 +97,7 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
       return maxTimestamp >= timestamp;
     };
     await scanWhole(segment, { from: await verifiedPositionBefore(segment, Math.max(offset, start)), until: visit });
-    if (newest !== undefined) inspect(newest);
+    if (newest !== undefined) await inspect(newest);
   }
   return best;
 }
@@ -109,6 +105,12 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
 function isLater({ timestamp, offset }: Pick<Record, 'timestamp' | 'offset'>, best?: TimestampedOffset): boolean {
   if (best === undefined) return timestamp >= 0;
   return timestamp > best.timestamp || (timestamp === best.timestamp && offset < best.offset);
+}
+
+/** Passes the records of a batch to `until`, and resolves to true as soon as that returns true. */
+function scanBatch(state: LogState, batch: ScannedBatch, until: (record: RecordCursor) => boolean): Promise<boolean> {
+  const steps = scanRecords(batch.bytes, batch.header, { maxBytes: maxStoredPayloadBytes(state.config), until });
+  return state.directory.recordScans.run(async () => await Scheduler.of(state.context.world).run(steps));
 }
 
 /** Scans until `options.until` matches or the segment ends. Throws DiskError if the segment is corrupt. */

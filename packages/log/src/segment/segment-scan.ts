@@ -35,7 +35,7 @@ export interface ScanOptions {
   readonly endOffset?: number | undefined;
   readonly onBatch?: (batch: ScannedBatch) => void;
   /** Called for each batch. Returning true stops the scan. */
-  readonly until?: (batch: ScannedBatch) => boolean;
+  readonly until?: (batch: ScannedBatch) => boolean | Promise<boolean>;
 }
 
 export interface ScanResult {
@@ -75,7 +75,8 @@ export async function scanSegment(segment: Segment, options: ScanOptions): Promi
       const bytes = whole.slice(at, at + header.sizeInBytes);
       const batch: ScannedBatch = { header, position: start + at, bytes };
       options.onBatch?.(batch);
-      if (options.until?.(batch) === true) return { end: start + at, problem: undefined };
+      const isLast = options.until?.(batch) ?? false;
+      if (isLast instanceof Promise ? await isLast : isLast) return { end: start + at, problem: undefined };
       expected = header.nextOffset;
       if (options.lowestEpoch !== undefined) lowestEpoch = Math.max(lowestEpoch, header.partitionLeaderEpoch);
       at += header.sizeInBytes;

@@ -53,6 +53,8 @@ export class DirectoryHealth {
   readonly removals: Semaphore = new Semaphore(1);
   /** Limits concurrent timestamp lookups. Each reads 1 MiB at a time, and one request may cover every partition. */
   readonly lookups: Semaphore = new Semaphore(maxConcurrentLookups);
+  /** Lets one of those lookups at a time hold the decompressed records of a batch. */
+  readonly recordScans: Semaphore = new Semaphore(1);
   onOffline: ((error: LogOfflineError) => void) | undefined;
   /** True if the directory is cordoned and receives no new logs. */
   cordoned = false;

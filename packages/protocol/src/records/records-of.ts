@@ -1,13 +1,13 @@
 /**
- * Decodes the records of a batch into objects, for consumers, coordinator replay, dump-log, timestamp lookups and the
+ * Decodes the records of a batch into objects, for consumers, coordinator replay, dump-log and the
  * metadata log. Keys, values and headers are sliced lazily and share the batch's memory. Use `recordCursor` in hot
  * loops to avoid one object per record.
  */
-import type { Chunks } from '@tidelog/base';
+import type { Chunks, Steps } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { lazyArray } from '../schema/lazy-list.ts';
 import { batchHeaderLength, readBatchHeader, type BatchHeader } from './batch-header.ts';
-import { decompress } from './compression.ts';
+import { decompress, decompressInSteps } from './compression.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { readVarint, type VarintCursor } from './varint.ts';
 
@@ -49,6 +49,31 @@ export function recordCursor(batch: Chunks, header?: BatchHeader, options: ReadO
     throw new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `the record batch is truncated at ${batch.byteLength} bytes`);
   }
   return new RecordCursor(recordsPayload(batch, head, options.maxBytes ?? defaultMaxRecordsBytes), head);
+}
+
+const recordsPerStep = 16_384;
+
+/**
+ * Passes the records of a stored batch to `until`, and returns true as soon as that does. It works in short steps,
+ * because a small batch can decompress to millions of records. It holds them in between, so the caller must limit the
+ * number of batches that it scans at once.
+ */
+export function* scanRecords(
+  batch: Chunks,
+  header: BatchHeader,
+  { maxBytes, until }: { readonly maxBytes: number; readonly until: (record: RecordCursor) => boolean },
+): Steps<boolean> {
+  const { codec, recordCount, sizeInBytes } = header;
+  const payload =
+    codec === 'unknown' || recordCount === 0
+      ? recordsPayload(batch, header, maxBytes)
+      : yield* decompressInSteps(codec, batch.slice(batchHeaderLength, sizeInBytes), maxBytes);
+  const cursor = new RecordCursor(payload, header);
+  for (let count = 1; cursor.next(); count++) {
+    if (until(cursor)) return true;
+    if (count % recordsPerStep === 0) yield;
+  }
+  return false;
 }
 
 /** Returns the decompressed records of a batch. Uncompressed, contiguous records are not copied. */

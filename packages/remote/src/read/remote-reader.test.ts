@@ -1,4 +1,4 @@
-import { BucketError, Deadlines, must, sleep } from '@tidelog/base';
+import { BucketError, Deadlines, must, sleep, runSteps } from '@tidelog/base';
 import type { ReadOptions } from '@tidelog/log';
 import { TestWorld } from '@tidelog/log/testing';
 import { batchesOf, RecordCursor } from '@tidelog/protocol';
@@ -195,7 +195,9 @@ test('after an accepted loss, reads skip exactly the missing objects and the cor
   fixture.bucket.objects.delete(must(fixture.segments[1]).key);
   expect([await fixture.read(0), await fixture.read(1), await fixture.read(3)]).toEqual([[0], [2], [6]]);
   const search = { from: 3, upTo: 9, maxPayloadBytes: 2 * mebibyte };
-  expect(await fixture.waitFor((context) => fixture.reader.findByTimestamp(0, search, context))).toMatchObject({
+  expect(
+    await fixture.waitFor((context) => runSteps(fixture.reader.findByTimestamp(0, search, context))),
+  ).toMatchObject({
     offset: 6,
   });
 });
@@ -266,10 +268,10 @@ test('timestamp lookups agree with a scan for every start offset, also if timest
       return offset < 0 ? undefined : { offset, timestamp: timestamps[offset], leaderEpoch: 2 };
     };
     for (const least of [0, 25, 75, 91]) {
-      expect(await fixture.waitFor((context) => fixture.reader.findByTimestamp(least, search, context))).toEqual(
-        scan(least),
-      );
-      const max = await fixture.waitFor((context) => fixture.reader.findMaxTimestamp(least, search, context));
+      expect(
+        await fixture.waitFor((context) => runSteps(fixture.reader.findByTimestamp(least, search, context))),
+      ).toEqual(scan(least));
+      const max = await fixture.waitFor((context) => runSteps(fixture.reader.findMaxTimestamp(least, search, context)));
       expect(max).toEqual(scan(Math.max(least, ...timestamps.slice(from))));
     }
   }
@@ -281,7 +283,9 @@ test('the search for the largest timestamp in a partly deleted segment decodes o
   await fixture.commit(uploadSegment(fixture.bucket, [0, 4], batches));
   using next = vi.spyOn(RecordCursor.prototype, 'next');
   const search = { from: 1, upTo: 4, maxPayloadBytes: mebibyte };
-  expect(await fixture.waitFor((context) => fixture.reader.findMaxTimestamp(0, search, context))).toMatchObject({
+  expect(
+    await fixture.waitFor((context) => runSteps(fixture.reader.findMaxTimestamp(0, search, context))),
+  ).toMatchObject({
     offset: 3,
   });
   expect(new Set(next.mock.contexts).size).toBe(1);

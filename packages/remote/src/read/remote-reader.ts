@@ -1,10 +1,10 @@
 /**
- * Reads records and looks up timestamps in the remote part of a partition. Every method returns at once, so a slow
+ * Reads records and looks up timestamps in the remote part of a partition. No method waits for I/O, so a slow
  * bucket never delays the other partitions of a fetch. After a Miss, the waiter is woken and repeats the call.
  */
-import { Chunks } from '@tidelog/base';
+import { Chunks, type Steps } from '@tidelog/base';
 import { BatchScan, type AbortedTransaction, type ReadOptions, type TimestampedOffset } from '@tidelog/log';
-import { batchesOf, recordCursor } from '@tidelog/protocol';
+import { batchesOf, scanRecords, type RecordCursor } from '@tidelog/protocol';
 import { isSkipped, Miss, type ReadContext } from './pending-loads.ts';
 import { RemoteObjects, type ChunkFilter, type ChunkRef, type RemoteObjectsOptions } from './remote-objects.ts';
 
@@ -83,25 +83,26 @@ export class RemoteReader {
   }
 
   /** Finds the first record with a timestamp at or after `timestamp`. Throws ProtocolError for an unreadable batch. */
-  findByTimestamp(
+  *findByTimestamp(
     timestamp: number,
     search: TimestampSearch,
     context: ReadContext,
-  ): TimestampedOffset | Miss | undefined {
+  ): Steps<TimestampedOffset | Miss | undefined> {
     for (const ref of this.#objects.chunks({ ...search, timestamp }, context)) {
       const bytes = ref instanceof Miss ? ref : this.#bytesOf(ref, context);
       if (bytes instanceof Miss) return bytes;
-      for (const record of matchingRecords(bytes, { ...search, timestamp })) return record;
+      const found = yield* firstMatchIn(bytes, timestamp, search);
+      if (found !== undefined) return found;
     }
     return undefined;
   }
 
   /** Finds the first record with the largest timestamp, unless that timestamp is below `atLeast`. */
-  findMaxTimestamp(
+  *findMaxTimestamp(
     atLeast: number,
     search: TimestampSearch,
     context: ReadContext,
-  ): TimestampedOffset | Miss | undefined {
+  ): Steps<TimestampedOffset | Miss | undefined> {
     const manifest = this.#objects.manifest(context);
     if (manifest instanceof Miss) return isSkipped(manifest, context) ? undefined : manifest;
     let max = -1;
@@ -118,15 +119,15 @@ export class RemoteReader {
       if (segment instanceof Miss) return segment;
       const largest = isCovered(segment.baseOffset)
         ? segment.maxTimestamp
-        : this.#maxInSegment({ ...search, upTo: segment.nextOffset }, context);
+        : yield* this.#maxInSegment({ ...search, upTo: segment.nextOffset }, context);
       if (largest instanceof Miss) return largest;
       max = Math.max(max, largest);
     }
-    return max < Math.max(0, atLeast) ? undefined : this.findByTimestamp(max, search, context);
+    return max < Math.max(0, atLeast) ? undefined : yield* this.findByTimestamp(max, search, context);
   }
 
   /** Returns the largest timestamp from `search.from` to the end of its segment. Only the first chunk is read. */
-  #maxInSegment(search: TimestampSearch, context: ReadContext): number | Miss {
+  *#maxInSegment(search: TimestampSearch, context: ReadContext): Steps<number | Miss> {
     let max: number | undefined;
     for (const ref of this.#objects.chunks(search, context)) {
       if (ref instanceof Miss) return ref;
@@ -136,7 +137,7 @@ export class RemoteReader {
       }
       const bytes = this.#bytesOf(ref, context);
       if (bytes instanceof Miss) return bytes;
-      max = maxTimestampIn(bytes, search);
+      max = yield* maxTimestampIn(bytes, search);
     }
     return max ?? -1;
   }
@@ -182,27 +183,34 @@ function sliceBatches(chunk: Buffer, options: ReadOptions): { readonly bytes: Bu
 }
 
 /** Decompresses only a partly deleted batch, because one chunk can hold gigabytes of compressed records. */
-function maxTimestampIn(chunk: Chunks, search: TimestampSearch): number {
+function* maxTimestampIn(chunk: Chunks, { from, upTo, maxPayloadBytes }: TimestampSearch): Steps<number> {
   let max = -1;
+  const until = (record: RecordCursor): boolean => {
+    if (record.offset >= from) max = Math.max(max, record.timestamp);
+    return false;
+  };
   for (const { header, bytes } of batchesOf(chunk)) {
-    if (header.recordCount === 0 || header.baseOffset >= search.upTo) continue;
-    if (header.baseOffset >= search.from) max = Math.max(max, header.maxTimestamp);
-    else
-      for (const { timestamp } of matchingRecords(bytes, { ...search, timestamp: 0 })) max = Math.max(max, timestamp);
+    if (header.recordCount === 0 || header.baseOffset >= upTo || header.lastOffset < from) continue;
+    if (header.baseOffset >= from) max = Math.max(max, header.maxTimestamp);
+    else yield* scanRecords(bytes, header, { maxBytes: maxPayloadBytes, until });
   }
   return max;
 }
 
-function* matchingRecords(
+function* firstMatchIn(
   chunk: Chunks,
-  { from, upTo, timestamp, maxPayloadBytes }: TimestampSearch & { readonly timestamp: number },
-): Generator<TimestampedOffset> {
+  timestamp: number,
+  { from, upTo, maxPayloadBytes }: TimestampSearch,
+): Steps<TimestampedOffset | undefined> {
+  let found: TimestampedOffset | undefined;
   for (const { header, bytes } of batchesOf(chunk)) {
     if (header.maxTimestamp < timestamp || header.lastOffset < from || header.baseOffset >= upTo) continue;
-    const record = recordCursor(bytes, header, { maxBytes: maxPayloadBytes });
-    while (record.next()) {
-      if (record.timestamp < timestamp || record.offset < from) continue;
-      yield { offset: record.offset, timestamp: record.timestamp, leaderEpoch: header.partitionLeaderEpoch };
-    }
+    const until = (record: RecordCursor): boolean => {
+      if (record.timestamp < timestamp || record.offset < from) return false;
+      found = { offset: record.offset, timestamp: record.timestamp, leaderEpoch: header.partitionLeaderEpoch };
+      return true;
+    };
+    if (yield* scanRecords(bytes, header, { maxBytes: maxPayloadBytes, until })) break;
   }
+  return found;
 }
