@@ -166,7 +166,7 @@ test('a failed compression and a closed connection free their turn', async () =>
   expect(valuesIn(await stored())).toEqual(['0:last']);
 });
 
-test('time in the thread pool counts toward request_percentage, and not toward queued.max.request.bytes', async () => {
+test('a waiting batch counts toward queued.max.request.bytes, unless it waits for request_percentage', async () => {
   const { world, running, started } = heldPool();
   const { standalone, produce } = await start(slowGzip, world);
   const entity = [{ entityType: 'client-id', entityName: 'test' }];
@@ -174,26 +174,26 @@ test('time in the thread pool counts toward request_percentage, and not toward q
   standalone.commit({ ...quota, value: 0.1 });
   let charges = 0;
   let throttleMs = 0;
-  const response = produce(batchOf(['value']), {
+  const first = produce(batchOf(['first']), { throttle: (delayMs) => void (throttleMs = delayMs) });
+  const delayed = produce(batchOf(['delayed']), {
     chargeWrite: () => void charges++,
     releaseWrite: () => void charges--,
-    throttle: (delayMs) => void (throttleMs = delayMs),
   });
+  const other = produce(batchOf(['other']), { clientId: 'other' });
   await started(1);
   await pause(100);
-  expect(charges).toBe(0);
-  running[0]?.resolve();
-  await response;
   expect(charges).toBe(1);
+  running[0]?.resolve();
+  await first;
   expect(throttleMs).toBeCloseTo(1000);
-  const delayed = produce(batchOf(['delayed']));
-  const other = produce(batchOf(['other']), { clientId: 'other' });
   await started(2);
+  expect(charges).toBe(0);
   running[1]?.resolve();
   expect(await other).toMatchObject({ baseOffset: 1 });
   await started(2);
   standalone.commit({ ...quota, value: 100 });
   await started(3);
+  expect(charges).toBe(1);
   running[2]?.resolve();
   expect(await delayed).toMatchObject({ baseOffset: 2 });
 });

@@ -83,16 +83,18 @@ export class Recompressor {
 
   *#afterWaiting(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | undefined> {
     const { quotas, replicas } = this.#deps;
-    // The client can prolong these waits, so the writes of other clients must not wait for the request's memory.
-    context.releaseWrite();
-    if (!(yield* waitForQuota(replicas.deadlines, context, () => quotas.taskDelayMs(context)))) return undefined;
-    const payload = yield* this.#inTurn(this.#inThreadPool(batch, context), context);
-    context.chargeWrite();
-    return payload;
+    for (;;) {
+      const result = yield* this.#inTurn(this.#inThreadPool(batch, context), context);
+      if (result !== 'overQuota') return result;
+      // The writes of other clients must not wait for the memory of a throttled request.
+      context.releaseWrite();
+      if (!(yield* waitForQuota(replicas.deadlines, context, () => quotas.taskDelayMs(context)))) return undefined;
+      context.chargeWrite();
+    }
   }
 
   /** Runs the steps when the principal's earlier batches are done and a thread is free. */
-  *#inTurn(steps: RecompressionSteps<Buffer>, context: RequestContext): RecompressionSteps<Buffer | undefined> {
+  *#inTurn<Result>(steps: RecompressionSteps<Result>, context: RequestContext): RecompressionSteps<Result | undefined> {
     const { principal } = context;
     const queue = this.#principals.get(principal) ?? { turn: new Semaphore(1), batches: 0 };
     this.#principals.set(principal, queue);
@@ -106,8 +108,9 @@ export class Recompressor {
     }
   }
 
-  *#inThreadPool(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer> {
+  *#inThreadPool(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | 'overQuota'> {
     const { world, quotas } = this.#deps;
+    if (quotas.taskDelayMs(context) > 0) return 'overQuota';
     const { to, level } = batch;
     // Decompression, and a codec without its native library, still use the event loop.
     if (this.#scheduler.mustYield) yield this.#scheduler.yield();
