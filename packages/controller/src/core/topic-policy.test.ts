@@ -1,4 +1,5 @@
-import { ConfigResourceType, parseTopicConfigRules } from '@tidelog/config';
+import { readFileSync } from 'node:fs';
+import { collectProperties, ConfigResourceType, parseTopicConfigRules } from '@tidelog/config';
 import { type TestSettings } from '@tidelog/config/testing';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -112,3 +113,27 @@ test.each([
 ])('the rule %s is invalid', (entry) =>
   expect(() => parseTopicConfigRules([entry])).toThrow(`invalid entry "${entry}" in topic.policy.allowed.configs`),
 );
+
+test("the guide's policy against small segments accepts the defaults, and no setting that rolls early", () => {
+  const guide = readFileSync(new URL('../../../../docs/operate/configuration.md', import.meta.url), 'utf8');
+  const [, example = ''] = /### Limiting small segments.*?```properties\n(.*?)```/s.exec(guide) ?? [];
+  const harness = cluster(Object.fromEntries(collectProperties({ file: example })));
+  expect(harness.createTopic('t', {}, true).errorCode).toBe(NONE);
+  const early = {
+    'internal.segment.bytes': '100',
+    'segment.index.bytes': '4',
+    'segment.ms': '1',
+    'segment.jitter.ms': '604800000',
+    'max.compaction.lag.ms': '1',
+    'message.offset.gaps.enable': 'true',
+    'message.timestamp.before.max.ms': '31536000000',
+    'message.timestamp.after.max.ms': '31536000000',
+  };
+  for (const [name, value] of Object.entries(early))
+    expect(harness.createTopic('t', { configs: { [name]: value } }, true).errorCode, name).toBe(POLICY_VIOLATION);
+});
+
+test('a policy with a minimum segment size can allow offset gaps explicitly', () => {
+  const harness = cluster(rules('segment.bytes=16777216..', 'message.offset.gaps.enable=true|false'));
+  expect(harness.createTopic('t', { configs: { 'message.offset.gaps.enable': 'true' } }).errorCode).toBe(NONE);
+});
