@@ -81,7 +81,8 @@ class Scenario {
     this.now += ms;
     this.decide((decision) => this.core.applyRetention(decision));
     this.decide((decision) => this.core.expireLocks(decision, this.#random));
-    this.decide((decision) => this.core.fireSchedules(decision, () => this.throttleMs));
+    const wait = this.throttleMs > 0 ? { cause: 'quota', delayMs: this.throttleMs } : undefined;
+    this.decide((decision) => this.core.fireSchedules(decision, () => wait));
   }
 
   /** Replays the compacted log on a new leader. */

@@ -1,7 +1,7 @@
 import { buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Decision, ScheduleValue } from './queue-records.ts';
-import { Schedules, type Definition, type Schedule } from './schedules.ts';
+import { Schedules, type Definition, type Schedule, type Wait } from './schedules.ts';
 
 const template = buildBatch({ records: [{ key: Buffer.from('s'), value: Buffer.from('1'), timestamp: 0 }] });
 const owner = { principal: 'User:a', clientId: '', remoteAddress: '', listenerName: '' };
@@ -19,9 +19,9 @@ function declared(...definitions: Partial<Definition>[]): Schedules {
 function fireDue(schedules: Schedules, wall: number, isThrottled: (schedule: Schedule) => boolean) {
   const attempted: string[] = [];
   const fired: string[] = [];
-  const throttle = (schedule: Schedule): number => {
+  const throttle = (schedule: Schedule): Wait | undefined => {
     attempted.push(schedule.id);
-    return isThrottled(schedule) ? 1000 : 0;
+    return isThrottled(schedule) ? { cause: schedule.principal, delayMs: 1000 } : undefined;
   };
   while (schedules.nextAt <= wall) {
     const result = schedules.fire(at(wall), throttle, () => false);
@@ -38,6 +38,11 @@ test.for(['+01:07', '+23:00', '\u221201:00', 'Europe/Atlantis'])('%s is not a ti
   expect(() => declared({ timeZone })).toThrow(/time ?zone/i);
 });
 
+test('the unused time zone of an interval is checked when the schedule gets a cron expression', () => {
+  const timeZone = '+01:07';
+  expect(() => declared({ cron: '', everyMs: 1000, timeZone }, { timeZone })).toThrow('invalid time zone');
+});
+
 test('a stored schedule with another offset still fires, and can be declared again', () => {
   const stored = { ...hourly, timeZone: '+01:07' };
   const schedules = new Schedules();
@@ -47,7 +52,7 @@ test('a stored schedule with another offset still fires, and can be declared aga
   expect(schedules.nextAt).toBe(53 * 60_000);
 });
 
-test("only one of a principal's throttled schedules is retried at a time, and all fire afterward", () => {
+test("only one of a quota's throttled schedules is retried at a time, and all fire afterward", () => {
   const schedules = declared({ id: 'a1' }, { id: 'a2' }, { id: 'a3' }, { id: 'b', principal: 'User:b' });
   const isThrottled = ({ principal }: Schedule): boolean => principal === 'User:a';
   expect(fireDue(schedules, hourMs, isThrottled).fired).toEqual(['b']);
@@ -71,4 +76,19 @@ test.for(['a1', 'a2', 'a3'])('the other throttled schedules still fire after %s 
   const redeclared = throttled();
   redeclared.declare({ ...hourly, id, principal: 'User:b' }, at(hourMs));
   expect(fireDue(redeclared, hourMs + 1000, () => false).fired).toEqual(ids);
+});
+
+test('the schedules of one quota do not wait behind those of another, also after their cause has changed', () => {
+  const schedules = declared({ id: 'a1' }, { id: 'a2' }, { id: 'b1' }, { id: 'b2' });
+  const fire = (wall: number, causeOf: (id: string) => string | undefined): void => {
+    const throttle = ({ id }: Schedule): Wait | undefined => {
+      const cause = causeOf(id);
+      return cause === undefined ? undefined : { cause, delayMs: 1000 };
+    };
+    while (schedules.nextAt <= wall) schedules.fire(at(wall), throttle, () => false);
+  };
+  fire(hourMs, () => 'shared');
+  fire(hourMs + 1000, (id) => id[0]);
+  expect(fireDue(schedules, hourMs + 2000, ({ id }) => id.startsWith('a')).fired).toEqual(['b1', 'b2']);
+  expect(fireDue(schedules, hourMs + 3000, () => false).fired).toEqual(['a1', 'a2']);
 });

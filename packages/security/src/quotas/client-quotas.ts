@@ -111,6 +111,11 @@ export class ClientQuotas implements MetadataPublisher {
     return this.isSet(kind) ? this.#meters[kind].quotaOf(clientOf(request)) : Infinity;
   }
 
+  /** Returns an ID that is the same for all clients that share the client's quota. */
+  idOf(kind: QuotaKey, request: QuotaRequest): string {
+    return `${kind} ${this.#meters[kind].idOf(clientOf(request))}`;
+  }
+
   /** Records usage by a client and returns its throttle time. */
   charge(kind: QuotaKey, request: QuotaRequest, amount: number): Millis {
     return this.isSet(kind) ? this.#meters[kind].charge(clientOf(request), amount, this.#clock.monotonic()) : 0;

@@ -54,6 +54,11 @@ export class QuotaMeters {
     return this.#quotas.of(client)?.perSecond ?? Infinity;
   }
 
+  idOf(client: QuotaClient): string {
+    const quota = this.#quotas.of(client);
+    return JSON.stringify([quota?.user, quota?.clientId]);
+  }
+
   /** Records usage by a client and returns its throttle time. */
   charge(client: QuotaClient, amount: number, now: Millis): Millis {
     const quota = this.#quotas.of(client);
