@@ -23,12 +23,21 @@ export type Handle<Deps, A extends Api> = (
 
 export type VersionRange = readonly [min: number, max: number];
 
+/**
+ * Which requests on its connection a request can overlap with:
+ *
+ * - `false`: none.
+ * - `'sameApi'`: those of its own API. It waits for all other earlier requests, and all other later ones wait for it.
+ * - `true`: those of every API with this value.
+ */
+export type Pipelining = boolean | 'sameApi';
+
 export interface HandlerOptions {
   /**
-   * If true, a request can start while earlier pipelined requests on the same connection are still in flight. Responses
-   * are still sent in request order. Work that must happen in request order has to precede the handler's first await.
+   * Lets a request start while earlier ones on the same connection are still in flight. Responses are still sent in
+   * request order. Work that must happen in request order has to precede the handler's first await.
    */
-  readonly pipelined?: boolean;
+  readonly pipelined?: Pipelining;
   /**
    * If true, the response is encoded incrementally so that it does not block the event loop. Its lists can be generated
    * during encoding (`lazyList`), so that only the encoded bytes are held in memory.
@@ -39,7 +48,7 @@ export interface HandlerOptions {
 export interface Handler<Deps, A extends Api = Api> {
   readonly api: A;
   readonly versions: VersionRange;
-  readonly pipelined: boolean;
+  readonly pipelined: Pipelining;
   readonly large: boolean;
   readonly handle: Handle<Deps, A>;
 }
@@ -58,7 +67,7 @@ export function handler<Deps, A extends Api>(
 export interface BoundHandler {
   readonly api: Api;
   readonly versions: VersionRange;
-  readonly pipelined: boolean;
+  readonly pipelined: Pipelining;
   readonly large?: boolean;
   readonly handle: (request: never, context: RequestContext) => unknown;
 }

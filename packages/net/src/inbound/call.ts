@@ -17,7 +17,7 @@ import {
 import { ApiVersions, ErrorCode, Metadata, ProtocolError, type Decoded } from '@tidelog/protocol';
 import type { ByteBudget } from '../socket/byte-budget.ts';
 import { RequestCost, type ClientThrottle } from '../limits/client-throttle.ts';
-import { noResponse, type BoundHandler, type NoResponse } from '../handlers/handler.ts';
+import { noResponse, type BoundHandler, type NoResponse, type Pipelining } from '../handlers/handler.ts';
 import {
   smallRequestBytes,
   smallRequestElements,
@@ -178,7 +178,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     return this.route.handler.api.name;
   }
 
-  get pipelined(): boolean {
+  get pipelined(): Pipelining {
     return this.route.handler.pipelined;
   }
 
@@ -322,7 +322,7 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
     const { largeRequests, largeNodeRequests } = this.route;
     let small: Decoded<unknown> | undefined;
     try {
-      if (this.pipelined || this.frameBytes <= smallRequestBytes) {
+      if (this.pipelined === true || this.frameBytes <= smallRequestBytes) {
         small = this.#decode(now, Math.min(smallRequestElements, largeRequests.maxElements));
       }
     } catch (error) {

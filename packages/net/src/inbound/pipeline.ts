@@ -2,17 +2,19 @@
  * Orders the in-flight requests of one connection. It maintains three invariants:
  *
  * - Requests start in arrival order, and responses are released in arrival order.
- * - A pipelined request (P) may start while earlier pipelined requests are running, but only after they have finished
- *   their ordered work (`isInOrderedWork`).
+ * - A pipelined request (P) may start while earlier requests are running if it can overlap with them (see
+ *   `Pipelining`), but only after they have finished their ordered work (`isInOrderedWork`).
  * - Any other request runs alone: it starts when it reaches the head, and blocks later requests until it is done.
  *
  *    [ running P ][ done P ][ running P ][ waiting ][ waiting ] ◀─ arrival
  *      head                              ▲ #started
  */
 import type { Millis } from '@tidelog/base';
+import type { Pipelining } from '../handlers/handler.ts';
 
 export interface PipelinedCall {
-  readonly pipelined: boolean;
+  readonly apiName: string;
+  readonly pipelined: Pipelining;
   readonly done: boolean;
   /** True while the call is doing work that must happen in arrival order. Later calls cannot start until it ends. */
   readonly isInOrderedWork: boolean;
@@ -32,8 +34,6 @@ export class Pipeline<C extends PipelinedCall> {
   readonly #calls: C[] = [];
   /** The number of calls, counted from the head, that have been started. */
   #started = 0;
-  /** True while a non-pipelined call is running at the head. */
-  #exclusive = false;
   #advancing = false;
 
   constructor(owner: PipelineOwner<C>) {
@@ -60,7 +60,7 @@ export class Pipeline<C extends PipelinedCall> {
   /** True if a call has not started, or if a pipelined call has not finished its ordered work. */
   get hasQueued(): boolean {
     const last = this.#calls.at(-1);
-    return this.hasWaiting || (last !== undefined && last.pipelined && last.isInOrderedWork);
+    return this.hasWaiting || (last !== undefined && last.pipelined !== false && last.isInOrderedWork);
   }
 
   add(call: C): void {
@@ -76,9 +76,8 @@ export class Pipeline<C extends PipelinedCall> {
         const next = this.#calls[this.#started];
         if (next === undefined || !this.#owner.mayStart(next)) return;
         const previous = this.#started > 0 ? this.#calls[this.#started - 1] : undefined;
-        if (previous !== undefined && (this.#exclusive || !next.pipelined || previous.isInOrderedWork)) return;
+        if (previous !== undefined && (previous.isInOrderedWork || !canOverlap(previous, next))) return;
         this.#started++;
-        this.#exclusive = !next.pipelined;
         next.start(now);
       }
     } finally {
@@ -91,7 +90,6 @@ export class Pipeline<C extends PipelinedCall> {
     for (let head = this.#calls[0]; head?.done === true; head = this.#calls[0]) {
       this.#calls.shift();
       this.#started--;
-      this.#exclusive = false;
       this.#owner.onCompleted(head);
     }
   }
@@ -99,7 +97,12 @@ export class Pipeline<C extends PipelinedCall> {
   /** Removes and returns all calls whose response has not been released. */
   clear(): C[] {
     this.#started = 0;
-    this.#exclusive = false;
     return this.#calls.splice(0);
   }
+}
+
+/** This relation is transitive, so a call that can overlap with its predecessor can overlap with all running calls. */
+function canOverlap(previous: PipelinedCall, next: PipelinedCall): boolean {
+  if (next.pipelined === 'sameApi') return previous.apiName === next.apiName;
+  return next.pipelined && previous.pipelined === true;
 }

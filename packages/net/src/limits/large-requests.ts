@@ -18,7 +18,7 @@ export const defaultMaxRequestElements = 50_000;
 export const smallRequestElements = 5000;
 /**
  * A request with more bytes than this counts as large too, because its handler may parse opaque fields, such as the
- * subscription in JoinGroup. Pipelined requests, which carry records, limit their own work and are exempt.
+ * subscription in JoinGroup. Requests with `pipelined: true`, which carry records, limit their own work and are exempt.
  */
 export const smallRequestBytes = 256 * 1024;
 /** The interval at which a running request is parked unless it is busy. */

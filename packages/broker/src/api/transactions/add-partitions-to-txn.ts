@@ -38,6 +38,8 @@ export const addPartitionsToTxn = handler(
     });
     return { errorCode: ErrorCode.NONE, resultsByTransaction };
   },
+  // A broker verifies the transactions of all its producers on one connection.
+  { pipelined: 'sameApi' },
 );
 
 /** Adds a client's partitions atomically. If one is invalid, the others fail with OPERATION_NOT_ATTEMPTED. */

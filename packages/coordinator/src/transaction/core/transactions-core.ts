@@ -84,6 +84,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
    * transaction version 2 a duplicate marker could end the producer's next transaction.
    */
   readonly #markersInFlight = new WeakSet<Transaction>();
+  /** Prepared transactions for which a deferred request has already timed out. */
+  readonly #overdue = new WeakSet<Transaction>();
   readonly #loadedCommits = new WeakSet<Transaction>();
   #abortAt: Millis = Infinity;
   #expireAt: Millis = Infinity;
@@ -258,6 +260,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     const known = this.transactions.get(transactionalId);
     const reject = (errorCode: ErrorCode): void => this.#confirm(input, errorCode, ctx);
     if (known === undefined) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    // A deferred response delays the later ones on its connection, so the retries for a stuck transaction do not wait.
+    if (this.#overdue.has(known)) return ctx.replyNow(to, ErrorCode.CONCURRENT_TRANSACTIONS);
     // Defer the request before validating the producer ID and epoch. The producer may already be using the ID and epoch
     // of its next transaction, so validating now would fence it instead of letting it wait for the markers.
     if (isPrepared(known)) return this.#defer(input, ctx);
@@ -294,6 +298,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     for (const [transactionalId, { until, inputs }] of this.#deferred) {
       if (ctx.now < until) return;
       this.#deferred.delete(transactionalId);
+      const known = this.transactions.get(transactionalId);
+      if (known !== undefined && isPrepared(known)) this.#overdue.add(known);
       for (const { to } of inputs) ctx.replyNow(to, ErrorCode.CONCURRENT_TRANSACTIONS);
     }
   }

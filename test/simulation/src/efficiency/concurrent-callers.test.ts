@@ -1,0 +1,128 @@
+/** Tests that independent operations on one connection do not wait for each other, and still keep their order. */
+import { routeTo } from '@tidelog/client';
+import { Chunks, must, type Millis } from '@tidelog/base';
+import {
+  AddPartitionsToTxn,
+  buildBatch,
+  EndTxn,
+  InitProducerId,
+  OffsetCommit,
+  Produce,
+  TxnOffsetCommit,
+} from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { LinkedCluster } from './linked-cluster.ts';
+
+const rttMs = 40;
+const overrides = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' };
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const offsetsOf = (committedOffset: number) => [
+  { name: 't', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] },
+];
+
+/** Starts three brokers that are `rttMs` apart, with the topic `t` and a client that is close to all of them. */
+async function start() {
+  const cluster = new LinkedCluster(3, overrides);
+  for (const id of [1, 2, 3]) cluster.shape(`n${id}`, `n${(id % 3) + 1}`, { rttMs, mbitPerSecond: 1000 });
+  const kafka = cluster.client('near');
+  await cluster.run(async () => {
+    await kafka.admin.createTopics({ t: { partitions: 1, replicationFactor: 3 } });
+    await kafka.producer().send('t', { value: 'first' });
+  });
+  const timeOf = (program: () => Promise<unknown>): Promise<Millis> =>
+    cluster.run(async () => {
+      const startedAt = cluster.now;
+      await program();
+      return cluster.now - startedAt;
+    });
+  const commit = (committedOffset: number) => {
+    const topics = offsetsOf(committedOffset);
+    const request = { groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '', topics };
+    return kafka.cluster.request(routeTo.groupCoordinator('g'), OffsetCommit, request, { maxVersion: 9 });
+  };
+  return { cluster, kafka, timeOf, commit };
+}
+
+test('the offset commits of a connection share round trips, and a later, lower one wins', async () => {
+  const { cluster, kafka, timeOf, commit } = await start();
+  await cluster.run(() => commit(0));
+  expect(await timeOf(() => Promise.all(range(50).map((index) => commit(100 - index))))).toBeLessThan(3 * rttMs);
+  expect(await cluster.run(() => kafka.admin.committedOffsets('g'))).toEqual({ t: { 0: 51 } });
+});
+
+test.for(['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'InitProducerId', 'AddPartitionsToTxn'] as const)(
+  '%s does not start before an earlier Produce on its connection has completed',
+  async (name) => {
+    const { cluster, kafka, commit } = await start();
+    await cluster.run(async () => {
+      await commit(0);
+      const transactionalId = 'id';
+      const init = { transactionalId, transactionTimeoutMs: 60_000 };
+      const isOfGroup = name.endsWith('OffsetCommit');
+      const target = isOfGroup ? routeTo.groupCoordinator('g') : routeTo.transactionCoordinator(transactionalId);
+      const { producerId, producerEpoch } = await kafka.cluster.request(
+        routeTo.transactionCoordinator(transactionalId),
+        InitProducerId,
+        init,
+      );
+      const producer = { transactionalId, producerId, producerEpoch };
+      const coordinatorTopic = isOfGroup ? '__consumer_offsets' : '__transaction_state';
+      const described = await kafka.admin.describeTopics([coordinatorTopic]);
+      const { leaderId } = must(described[coordinatorTopic]?.partitions[0]);
+      const follower = (leaderId % 3) + 1;
+      await kafka.admin.createTopics({ stalled: { assignment: [[leaderId, follower]] } });
+      await kafka.producer().send('stalled', { value: 'first' });
+
+      const send = kafka.cluster.requestOnce.bind(kafka.cluster);
+      const topics = offsetsOf(1);
+      const added = [{ ...producer, verifyOnly: false, topics: [{ name: 't', partitions: [0] }] }];
+      const sendSecond = {
+        OffsetCommit: () => commit(1),
+        TxnOffsetCommit: () => send(target, TxnOffsetCommit, { ...producer, groupId: 'g', topics }, { maxVersion: 5 }),
+        EndTxn: () => send(target, EndTxn, { ...producer, committed: false }),
+        InitProducerId: () => send(target, InitProducerId, init),
+        AddPartitionsToTxn: () => send(target, AddPartitionsToTxn, { transactions: added }),
+      }[name];
+      // Each of these requests writes to a coordinator's log when it starts.
+      const coordinatorBytes = async (): Promise<number> => {
+        const { admin } = cluster.client('observer');
+        const [directory] = must((await admin.describeLogDirs({ brokers: [leaderId] }))[leaderId]);
+        const logs = must(directory).replicas.filter(({ topic }) => topic === coordinatorTopic);
+        return must(logs[0]).bytes;
+      };
+      const before = await coordinatorBytes();
+      const link = cluster.sim.network.link(`n${follower}`, `n${leaderId}`);
+      link.settings.latencyMs = 500;
+      const records = Chunks.of(buildBatch({ records: [{ key: null, value: Buffer.from('x'), timestamp: 0 }] }));
+      const topicData = [{ name: 'stalled', partitionData: [{ index: 0, records }] }];
+      const produced = send(
+        routeTo.broker(leaderId),
+        Produce,
+        { acks: -1, timeoutMs: 30_000, topicData },
+        { maxVersion: 12 },
+      );
+      const second = sendSecond();
+      await cluster.sleep(300);
+      expect(await coordinatorBytes()).toBe(before);
+      await Promise.all([produced, second]);
+      expect(await coordinatorBytes()).toBeGreaterThan(before);
+    });
+  },
+);
+
+test('the transactions of many producers are verified concurrently', async () => {
+  const { cluster, kafka, timeOf } = await start();
+  // The leader is not the coordinator, so it verifies over its connection to that broker.
+  await cluster.run(() =>
+    kafka.admin.createTopics({ spread: { assignment: [[1], [2], [3]], config: { 'min.insync.replicas': 1 } } }),
+  );
+  const producers = range(30).map((index) => cluster.client(`c${index}`).producer({ transactionalId: `${index}` }));
+  const transactAll = () =>
+    Promise.all(
+      producers.map((producer, index) =>
+        producer.transaction((transaction) => transaction.send('spread', { partition: index % 3, value: 'x' })),
+      ),
+    );
+  await cluster.run(() => transactAll().then(() => cluster.sleep(1000)));
+  expect(await timeOf(transactAll)).toBeLessThan(7 * rttMs);
+});
