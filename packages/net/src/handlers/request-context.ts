@@ -29,6 +29,11 @@ export interface RequestContext {
   /** Calls `callback` once if the connection closes before the response, or immediately if it is already closed. */
   onClose(callback: () => void): void;
   /**
+   * Calls `callback` once a request of another API has arrived after this one, or immediately if one already has. That
+   * request waits for this one's response, so a long poll should end. A request can register one callback.
+   */
+  onFollowed(callback: () => void): void;
+  /**
    * Calls `callback` once after the last byte of the response has been written, when its buffers can be reused. It is
    * never called if the connection closes first, because the kernel may still be reading those buffers.
    */

@@ -66,6 +66,8 @@ export interface CallOwner {
   drainAfter?(delayMs: Millis): void;
   /** Calls `callback` once when the connection closes, or immediately if it is already closed. */
   onDisconnect(callback: () => void): void;
+  /** See `RequestContext.onFollowed`. If absent, no request follows. */
+  onFollowed?(call: Call, callback: () => void): void;
   /**
    * Called when a call completes, or when it finishes the part of its work that must precede later requests. The
    * response of a completed call may still have to wait for earlier responses.
@@ -235,6 +237,10 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   onClose(callback: () => void): void {
     if (this.closed) callback();
     else if (!this.done) (this.#closeCallbacks ??= []).push(callback);
+  }
+
+  onFollowed(callback: () => void): void {
+    this.#owner.onFollowed?.(this, callback);
   }
 
   onSent(callback: () => void): void {

@@ -239,6 +239,10 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     else (this.#disconnectCallbacks ??= []).push(callback);
   }
 
+  onFollowed(call: Call, callback: () => void): void {
+    this.#pipeline.onFollowed(call, callback);
+  }
+
   mayStart(next: Call): boolean {
     if (this.#mutedUntil !== undefined || this.closed || this.#outbox.isBackpressured) return false;
     const abandoned = this.#abandonedRequestsLike(next);

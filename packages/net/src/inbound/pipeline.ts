@@ -32,6 +32,8 @@ export interface PipelineOwner<C> {
 export class Pipeline<C extends PipelinedCall> {
   readonly #owner: PipelineOwner<C>;
   readonly #calls: C[] = [];
+  /** The callbacks of `onFollowed`. Their calls are among the last ones, which all have the same API. */
+  readonly #onFollowed = new Map<C, () => void>();
   /** The number of calls, counted from the head, that have been started. */
   #started = 0;
   #advancing = false;
@@ -64,7 +66,20 @@ export class Pipeline<C extends PipelinedCall> {
   }
 
   add(call: C): void {
+    const isOtherApi = this.#calls.at(-1)?.apiName !== call.apiName;
     this.#calls.push(call);
+    if (!isOtherApi || this.#onFollowed.size === 0) return;
+    const callbacks = [...this.#onFollowed.values()];
+    this.#onFollowed.clear();
+    for (const callback of callbacks) callback();
+  }
+
+  /** Calls `callback` once a call of another API has been added after this one, or immediately if there is one. */
+  onFollowed(call: C, callback: () => void): void {
+    const position = this.#calls.indexOf(call);
+    if (position < 0) return;
+    if (this.#calls.findLastIndex(({ apiName }) => apiName !== call.apiName) > position) callback();
+    else this.#onFollowed.set(call, callback);
   }
 
   /** Starts waiting calls in order until it reaches one that must keep waiting. */
@@ -90,6 +105,7 @@ export class Pipeline<C extends PipelinedCall> {
     for (let head = this.#calls[0]; head?.done === true; head = this.#calls[0]) {
       this.#calls.shift();
       this.#started--;
+      this.#onFollowed.delete(head);
       this.#owner.onCompleted(head);
     }
   }
@@ -97,6 +113,7 @@ export class Pipeline<C extends PipelinedCall> {
   /** Removes and returns all calls whose response has not been released. */
   clear(): C[] {
     this.#started = 0;
+    this.#onFollowed.clear();
     return this.#calls.splice(0);
   }
 }

@@ -5,7 +5,9 @@ import {
   AddPartitionsToTxn,
   buildBatch,
   EndTxn,
+  Fetch,
   InitProducerId,
+  Metadata,
   OffsetCommit,
   Produce,
   TxnOffsetCommit,
@@ -125,4 +127,41 @@ test('the transactions of many producers are verified concurrently', async () =>
     );
   await cluster.run(() => transactAll().then(() => cluster.sleep(1000)));
   expect(await timeOf(transactAll)).toBeLessThan(7 * rttMs);
+});
+
+/** Returns functions that send requests on one connection to the leader of `t`, which has no new records. */
+async function startPolling() {
+  const { cluster, kafka, timeOf } = await start();
+  const leader = routeTo.leader('t', 0);
+  const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }] }];
+  const fetch = (replicaId = -1) =>
+    kafka.cluster.request(leader, Fetch, { replicaId, maxWaitMs: 500, minBytes: 1, topics }, { maxVersion: 12 });
+  const lookUp = () => kafka.cluster.request(leader, Metadata, { topics: [] });
+  await cluster.run(lookUp);
+  return { cluster, kafka, timeOf, fetch, lookUp };
+}
+
+test("a request of another API ends all of a consumer's earlier long polls", async () => {
+  const { cluster, timeOf, fetch, lookUp } = await startPolling();
+  await cluster.run(() => Promise.race([fetch(), fetch(), cluster.sleep(100)]));
+  expect(await timeOf(lookUp)).toBeLessThan(10);
+});
+
+test('a client that sends another request after each fetch does not spin', async () => {
+  const { timeOf, fetch, lookUp } = await startPolling();
+  // The second fetch starts when its lookup has already arrived.
+  const elapsedMs = await timeOf(() => Promise.all([fetch(), lookUp(), fetch(), lookUp()]));
+  expect(elapsedMs).toBeGreaterThanOrEqual(50);
+  expect(elapsedMs).toBeLessThan(100);
+});
+
+test('a fetch does not end an earlier fetch, so that two consumers on one connection do not spin', async () => {
+  const { timeOf, fetch } = await startPolling();
+  expect(await timeOf(() => Promise.race([fetch(), fetch()]))).toBeGreaterThanOrEqual(500);
+});
+
+test("another request does not end a follower's long poll", async () => {
+  const { kafka, timeOf, fetch, lookUp } = await startPolling();
+  const follower = (must(kafka.cluster.metadata.image.leaderOf('t', 0)).nodeId % 3) + 1;
+  expect(await timeOf(() => Promise.all([fetch(follower), lookUp()]))).toBeGreaterThanOrEqual(500);
 });
