@@ -206,6 +206,7 @@ export class Cluster implements AsyncDisposable {
   readonly #coordinators: Coordinators;
   readonly #overdue: OverdueRequests;
   #closingSince: Millis | undefined;
+  #exclusivePurposes = 0;
 
   /** Creates a client without opening a connection. */
   constructor(options: ClusterOptions) {
@@ -395,6 +396,11 @@ export class Cluster implements AsyncDisposable {
   }: Pick<RequestOptions, 'timeoutMs' | 'signal' | 'retry'> = {}): RetryDeadline {
     const totalMs = timeoutMs ?? this.#options.timeoutMs ?? defaults.timeoutMs;
     return new RetryDeadline({ world: this.world, timeoutMs: totalMs, signal, retry, backoff: this.backoff });
+  }
+
+  /** @internal Returns a purpose that no other caller has. Pass it to {@link closeConnections} after its last use. */
+  exclusivePurpose(name: string): ConnectionPurpose {
+    return `${name} #${++this.#exclusivePurposes}`;
   }
 
   /** Closes the connections of one purpose and fails their in-flight requests. The next request reconnects. */

@@ -1,9 +1,11 @@
 import { createNodeWorld, must, silentLogger, type World } from '@tidelog/base';
-import { OffsetCommit, OffsetFetch, type Api, type ResponseOf } from '@tidelog/protocol';
-import { expect, test } from 'vitest';
+import { ErrorCode, OffsetCommit, OffsetFetch, type Api, type ResponseOf } from '@tidelog/protocol';
+import { expect, test, vi } from 'vitest';
 import { parseBrokers } from '../bootstrap.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
+import type { KafkaError } from '../kafka-error.ts';
+import type { OffsetToCommit } from '../producer/transaction-manager.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 import { Consumer } from './consumer.ts';
 import type { Message } from './message.ts';
@@ -101,8 +103,9 @@ test('a queued commit does not rewind the group after the partition was lost and
   const options = { group, topics, protocol: 'classic', commit: 'manual', heartbeatIntervalMs: 50 } as const;
   await using consumer = new Consumer(cluster, { ...options, onAssigned: () => void assigned++ }, () => undefined);
   for await (const _ of consumer) break;
-  const [first, second] = [1, 0].map((offset) => consumer.commit([{ topic: 'queued', partition: 0, offset }]));
+  const first = consumer.commit([{ topic: 'queued', partition: 0, offset: 1 }]);
   await cluster.responded.promise;
+  const second = consumer.commit([{ topic: 'queued', partition: 0, offset: 0 }]);
   await admin.removeMembersFromConsumerGroup(group);
   await expect.poll(() => assigned).toBe(2);
   cluster.released.resolve();
@@ -177,4 +180,87 @@ test('an auto-commit that completes after close does not schedule another timer'
   cluster.released.resolve();
   await new Promise((resolve) => setImmediate(resolve));
   expect(armed).toBe(before);
+});
+
+test('concurrent commits share a request, in which a later, lower offset wins', async () => {
+  const { kafka, servers } = shared;
+  await using consumer = kafka.consumer({ ...(await filled('burst')), commit: 'manual' });
+  for await (const _ of consumer) break;
+  using commits = servers.intercept({ api: 'OffsetCommit', group: 'burst', delayMs: 1 });
+  await Promise.all([5, 9, 3].map((offset) => consumer.commit([{ topic: 'burst', partition: 0, offset }])));
+  expect(commits.requests).toHaveLength(1);
+  expect(await kafka.admin.committedOffsets('burst')).toEqual({ burst: { 0: 3 } });
+});
+
+test('each of several concurrent commits gets only its own error', async () => {
+  const { kafka } = shared;
+  await using consumer = kafka.consumer({ ...(await filled('mixed')), commit: 'manual' });
+  for await (const _ of consumer) break;
+  const commit = (entry: Partial<OffsetToCommit>) =>
+    consumer
+      .commitAny([{ topic: 'mixed', partition: 0, offset: 1, ...entry }])
+      .catch((error: KafkaError) => error.code);
+  const entries = [{}, { metadata: 'x'.repeat(5000) }, {}, { leaderEpoch: 2 ** 40 }, { offset: 2 }];
+  expect(await Promise.all(entries.map(commit))).toEqual([
+    undefined,
+    'OFFSET_METADATA_TOO_LARGE',
+    undefined,
+    'INVALID_ARGUMENT',
+    undefined,
+  ]);
+  expect(await kafka.admin.committedOffsets('mixed')).toEqual({ mixed: { 0: 2 } });
+});
+
+test('a commit that shares a request does not get the error of another partition', async () => {
+  const { kafka } = shared;
+  const options = await filled('allowed');
+  await filled('denied');
+  await using consumer = kafka.consumer({ ...options, topics: ['allowed', 'denied'], commit: 'manual' });
+  for await (const _ of consumer) break;
+  const send = kafka.cluster.requestOnce.bind(kafka.cluster);
+  using _rejecting = vi.spyOn(kafka.cluster, 'requestOnce').mockImplementation(async (target, api, request, how) => {
+    const response = await send(target, api, request, how);
+    const denied = api === OffsetCommit ? (response as ResponseOf<typeof OffsetCommit>).topics[1] : undefined;
+    for (const partition of denied?.partitions ?? [])
+      Object.assign(partition, { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
+    return response;
+  });
+  const commits = ['allowed', 'denied'].map((topic) => consumer.commit([{ topic, partition: 0, offset: 1 }]));
+  expect(await Promise.allSettled(commits)).toMatchObject([
+    { status: 'fulfilled' },
+    { reason: { code: 'TOPIC_AUTHORIZATION_FAILED' } },
+  ]);
+});
+
+test('an explicit commit does not overtake an earlier commit of the processed offsets', async () => {
+  const { kafka } = shared;
+  await using consumer = kafka.consumer({ ...(await filled('between')), commit: 'manual' });
+  for await (const message of consumer) {
+    await consumer.commit(message);
+    break;
+  }
+  const commitZero = () => consumer.commit([{ topic: 'between', partition: 0, offset: 0 }]);
+  await Promise.all([commitZero(), consumer.commit(), commitZero()]);
+  expect(await kafka.admin.committedOffsets('between')).toEqual({ between: { 0: 0 } });
+});
+
+test('a commit for a lost partition does not share the request of a commit from the new member epoch', async () => {
+  const { admin } = shared.kafka;
+  const { group, topics } = await filled('epochs');
+  await using cluster = new SlowCluster();
+  let assigned = 0;
+  const options = { group, topics, protocol: 'classic', commit: 'manual', heartbeatIntervalMs: 50 } as const;
+  await using consumer = new Consumer(cluster, { ...options, onAssigned: () => void assigned++ }, () => undefined);
+  for await (const _ of consumer) break;
+  const commit = (offset: number) => consumer.commit([{ topic: 'epochs', partition: 0, offset }]);
+  const commits = [commit(1)];
+  await cluster.responded.promise;
+  commits.push(commit(2));
+  await admin.removeMembersFromConsumerGroup(group);
+  await expect.poll(() => assigned).toBe(2);
+  commits.push(commit(3));
+  cluster.released.resolve();
+  const statuses = (await Promise.allSettled(commits)).map(({ status }) => status);
+  expect(statuses).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+  expect(await admin.committedOffsets(group)).toEqual({ epochs: { 0: 3 } });
 });

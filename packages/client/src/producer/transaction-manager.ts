@@ -9,12 +9,16 @@
  *
  * Clusters below transaction.version 2 reuse one epoch across transactions and require the producer to register each
  * partition explicitly (see `TransactionScope`).
+ *
+ * Each step of a transaction blocks its connection until it is replicated, so the producer has its own connections.
+ * Records and coordinator requests use separate ones, so that an abort does not wait for a stuck Produce request.
  */
 import { must, zeroUuid, type Millis, type TopicPartition, type Uuid } from '@tidelog/base';
 import { EndTxn, ErrorCode, InitProducerId, Metadata, TxnOffsetCommit } from '@tidelog/protocol';
 import { describeFeatures } from '../admin/features.ts';
 import { acceptErrorCodes } from '../admin/items.ts';
 import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
+import type { ConnectionPurpose } from '../cluster/connection-pool.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { hasCode, throwIfError, isRetriableError, KafkaError, brokerError } from '../kafka-error.ts';
 import { blockedText, type ProblemList } from '../problem-list.ts';
@@ -69,11 +73,13 @@ const knownForMs: Millis = 60_000;
 
 export class TransactionManager {
   readonly id: string;
+  /** Selects the connections for the transactions' records. */
+  readonly producePurpose: ConnectionPurpose;
   readonly #cluster: Cluster;
   readonly #timeoutMs: Millis;
   readonly #coordinator: RequestTarget;
   readonly #problems: ProblemList;
-  readonly #requestOptions: { readonly signal: AbortSignal; readonly onRetry: (failure: unknown) => void };
+  readonly #requestOptions: RequestOptions & { readonly signal: AbortSignal; readonly purpose: ConnectionPurpose };
   /** Why a request was last retried, for the health check. */
   #lastFailure: unknown;
   /** True if the current transaction has records or offsets, and therefore needs an EndTxn request. */
@@ -100,7 +106,18 @@ export class TransactionManager {
     this.#timeoutMs = timeoutMs;
     this.#coordinator = routeTo.transactionCoordinator(transactionalId);
     this.#problems = problems;
-    this.#requestOptions = { signal: abandoned, onRetry: (failure) => (this.#lastFailure = failure) };
+    this.producePurpose = cluster.exclusivePurpose('produce');
+    this.#requestOptions = {
+      purpose: cluster.exclusivePurpose('transaction'),
+      signal: abandoned,
+      onRetry: (failure) => (this.#lastFailure = failure),
+    };
+  }
+
+  /** Call it only after the last transaction has ended, because it would fail that transaction's EndTxn request. */
+  closeConnections(): void {
+    this.#cluster.closeConnections(this.producePurpose);
+    this.#cluster.closeConnections(this.#requestOptions.purpose);
   }
 
   get fenced(): KafkaError | undefined {
@@ -151,10 +168,10 @@ export class TransactionManager {
     if (this.#fenced !== undefined) throw this.#fenced;
     if (this.#unresolved !== undefined) await this.#endUnresolved(this.#unresolved);
     if (this.#identity !== undefined) return this.#identity;
-    const { signal } = this.#requestOptions;
+    const { signal, purpose } = this.#requestOptions;
     const { 'transaction.version': feature } = await describeFeatures(this.#cluster, { signal });
     const isOlder = (feature?.level ?? 0) < ownEpochsSince;
-    this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id, signal) : undefined;
+    this.#scope = isOlder ? new TransactionScope(this.#cluster, this.id, { signal, purpose }) : undefined;
     const { producerId = -1, epoch: producerEpoch = -1 } = this.#former ?? {};
     const request = { transactionalId: this.id, transactionTimeoutMs: this.#timeoutMs, producerId, producerEpoch };
     const response = await this.#cluster.request(this.#coordinator, InitProducerId, request, this.#requestOptions);

@@ -5,7 +5,7 @@
  */
 import type { TopicPartition } from '@tidelog/base';
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError, brokerError } from '../kafka-error.ts';
 import type { ProducerIdAndEpoch } from './core/batch.ts';
@@ -16,14 +16,14 @@ const maxVersion = 3;
 export class TransactionScope {
   readonly #cluster: Cluster;
   readonly #transactionalId: string;
-  readonly #signal: AbortSignal;
+  readonly #requestOptions: RequestOptions;
   readonly #partitions = new Set<string>();
   #last: Promise<void> = Promise.resolve();
 
-  constructor(cluster: Cluster, transactionalId: string, signal: AbortSignal) {
+  constructor(cluster: Cluster, transactionalId: string, requestOptions: RequestOptions) {
     this.#cluster = cluster;
     this.#transactionalId = transactionalId;
-    this.#signal = signal;
+    this.#requestOptions = requestOptions;
   }
 
   /** Adds partitions to the transaction. Calls resolve in order, so that Produce requests are not reordered. */
@@ -40,7 +40,7 @@ export class TransactionScope {
       routeTo.transactionCoordinator(transactionalId),
       AddOffsetsToTxn,
       request,
-      { signal: this.#signal },
+      this.#requestOptions,
     );
     throwIfError(`Cannot add group ${groupId} to the transaction of ${transactionalId}`, response.errorCode);
   }
@@ -63,7 +63,7 @@ export class TransactionScope {
         return { name, partitions: of.map(({ partition }) => partition) };
       }),
     };
-    const options = { maxVersion, retryOn: isRetriable, signal: this.#signal };
+    const options = { ...this.#requestOptions, maxVersion, retryOn: isRetriable };
     const response = await this.#cluster.request(
       routeTo.transactionCoordinator(this.#transactionalId),
       AddPartitionsToTxn,

@@ -165,3 +165,43 @@ test("another request does not end a follower's long poll", async () => {
   const follower = (must(kafka.cluster.metadata.image.leaderOf('t', 0)).nodeId % 3) + 1;
   expect(await timeOf(() => Promise.all([fetch(follower), lookUp()]))).toBeGreaterThanOrEqual(500);
 });
+
+test("a client's transactional producers delay neither each other nor its ordinary sends", async () => {
+  const { cluster, kafka, timeOf } = await start();
+  const plain = kafka.producer();
+  const producers = range(16).map((index) => kafka.producer({ transactionalId: `${index}` }));
+  const transactAll = () =>
+    Promise.all(
+      producers.map((producer) => producer.transaction((transaction) => transaction.send('t', { value: 'x' }))),
+    );
+  const send = () => plain.send('t', { value: 'x' });
+  await cluster.run(() => Promise.all([transactAll(), send()]).then(() => cluster.sleep(1000)));
+  const transacting = transactAll();
+  await cluster.run(() => cluster.sleep(10));
+  const sendMs = await timeOf(send);
+  expect(sendMs).toBeLessThan(2.5 * rttMs);
+  expect(sendMs + (await timeOf(() => transacting))).toBeLessThan(8 * rttMs);
+});
+
+test('a producer closes its own connections, but only after its commit has ended', async () => {
+  const { cluster, kafka } = await start();
+  const countSockets = (): number =>
+    cluster.sim.nodes.flatMap(({ owner }) => cluster.sim.network.socketsOf(must(owner))).length;
+  const transactAndClose = async (): Promise<void> => {
+    const producer = kafka.producer({ transactionalId: 'closing' });
+    const written = Promise.withResolvers<unknown>();
+    const committed = producer.transaction((transaction) =>
+      transaction.send('t', { value: 'x' }).then(written.resolve),
+    );
+    await written.promise;
+    // EndTxn is now waiting for the coordinator's replicas.
+    await cluster.sleep(rttMs / 2);
+    await Promise.all([producer.close(), committed]);
+    await cluster.sleep(1000);
+  };
+  await cluster.run(transactAndClose);
+  const before = countSockets();
+  for (const _ of range(10)) await cluster.run(transactAndClose);
+  // The brokers can open a few more connections to each other.
+  expect(countSockets()).toBeLessThan(before + 10);
+});
