@@ -9,6 +9,7 @@ import {
   DescribeQueue,
   ErrorCode,
   FetchJobs,
+  isRetriable,
   jobHeaderOf,
   jobStates,
   ListJobs,
@@ -29,6 +30,7 @@ import {
   dueTimeOf,
   JobStateValue,
   maxTime,
+  parseEachJob,
   parseJobs,
   ReceiptValue,
   type Decision,
@@ -41,6 +43,7 @@ import { isJobQueue } from './queue-manager.ts';
 import type { JobWaiter, QueuePartition } from './queue-partition.ts';
 import {
   awaitJobs,
+  blockLaterRequests,
   checkRange,
   find,
   invalid,
@@ -67,6 +70,8 @@ type Handle<A extends Api> = (
 const maxStateBytes = 20 * 1024;
 /** Replacements are written as one batch, which may exceed the size limit of a job by this much. */
 const maxExtraBatchBytes = 1024 * 1024;
+/** A lookup that can return more than this runs alone, which bounds the memory of a connection's lookups. */
+const maxPipelinedLookupBytes = 128 * 1024;
 const maxAwaitMs: Millis = 60_000;
 const maxAwaitedQueues = 5000;
 /** Covers the time that a retry is in transit, and the difference between the clocks of two leaders. */
@@ -77,9 +82,8 @@ export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
   const route = <A extends Api>(api: A, handle: Handle<A>, empty: ResponseInputOf<A> & object): BoundHandler => {
     const respond: Handle<A> = (_, request, context) =>
       handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(error) }));
-    // A connection gets one scan of an index at a time.
-    const isScan = api.key === ListJobs.key || api.key === ListSchedules.key;
-    return bind(handler(api, [0, 0], respond, { pipelined: !isScan }), deps);
+    // A connection gets one scan at a time. ListJobs ensures that itself, because it also serves lookups.
+    return bind(handler(api, [0, 0], respond, { pipelined: api.key !== ListSchedules.key }), deps);
   };
   return [
     route(AddJobs, handleAddJobs, { duplicates: [] }),
@@ -97,48 +101,96 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => 
   const { queue: name, requestId, previousRequestId, records, isRetry } = request;
   const queue = await open(deps, context, name, 'WRITE');
   checkRange('requestId', requestId, 2 ** 52);
+  if (request.isShared && request.replace) throw invalid('a shared request cannot replace jobs');
   charge(deps, context, 'producer_byte_rate', records.byteLength);
   if (previousRequestId !== 0 && queue.core.addReceipts.find(previousRequestId) === undefined)
     return { errorCode: ErrorCode.OPERATION_NOT_ATTEMPTED, duplicates: [] };
   context.chargeWrite();
-  const jobs = parseJobs(records, { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes });
+  const limits = { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes };
+  const jobs = request.isShared ? [...parseEachJob(records, limits)] : parseJobs(records, limits);
   const receiptOffset = queue.core.addReceipts.find(requestId);
   if (receiptOffset === undefined) checkNotForgotten(queue.core.addReceipts, request, deps.world.clock.wall());
-  let duplicates = receiptOffset === undefined ? addJobs(queue, jobs, request) : [];
+  const admission = receiptOffset === undefined ? admitJobs(queue, jobs, request) : undefined;
+  let rejected = admission?.rejected ?? [];
+  // A full queue must not grow by receipts. A caller that retries its job in another request does need this one's.
+  if (admission?.admitted.size === 0 && request.isShared && !rejected.some(({ errorCode }) => isRetriable(errorCode)))
+    return { duplicates: [], rejected };
+  let duplicates = admission === undefined ? [] : addJobs(queue, admission, request);
   const counts = deps.replicas.topicMetrics.of(name);
-  counts.messagesIn += jobs.length - duplicates.length;
+  counts.messagesIn += (admission?.admitted.size ?? jobs.length) - duplicates.length;
   counts.bytesIn += records.byteLength;
-  const offsets = isRetry ? jobs.map(({ key }) => queue.core.get(key)?.offset) : [];
+  const valid = jobs.map((job) => (job instanceof ProtocolError ? undefined : job));
+  const offsets = isRetry ? valid.map((job) => job && queue.core.get(job.key)?.offset) : [];
   await queue.committed();
   const [receipt] = receiptOffset === undefined ? [] : await queue.log.lookUp([receiptOffset]);
-  if (receipt?.value) duplicates = [...decodeValue(ReceiptValue, receipt.value).duplicates];
+  if (receipt?.value) {
+    const stored = decodeValue(ReceiptValue, receipt.value);
+    duplicates = [...stored.duplicates];
+    rejected = stored.rejected;
+  } else if (receiptOffset !== undefined && request.isShared) throw unknownOutcome();
   // A failover can keep some jobs of the first attempt without its receipt.
   const ofOthers: number[] = [];
   for (const index of duplicates) {
     const offset = offsets[index];
     const [stored] = offset === undefined ? [] : await queue.log.lookUp([offset]);
-    if (!stored || jobHeaderOf(stored.headers).addId !== jobHeaderOf(jobs[index]?.headers ?? []).addId)
+    if (!stored || jobHeaderOf(stored.headers).addId !== jobHeaderOf(valid[index]?.headers ?? []).addId)
       ofOthers.push(index);
   }
-  return { duplicates: ofOthers };
+  return { duplicates: ofOthers, rejected };
 };
 
-/** Returns the indexes of the duplicates. */
-function addJobs(queue: QueuePartition, jobs: readonly JobRecord[], request: RequestOf<typeof AddJobs>): number[] {
-  const { core } = queue;
-  const { requestId, replace, records } = request;
-  for (const { key } of jobs) checkUnreserved(queue, key);
-  const bytes = jobs.reduce((sum, { key }) => sum + (core.isUnfinished(key) ? 0 : indexBytesOf(key.length)), 0);
-  if (bytes > 0 || replace) queue.checkCapacity(bytes);
+interface Admission {
+  /** By index in the request. */
+  readonly admitted: ReadonlyMap<number, JobRecord>;
+  readonly rejected: readonly { readonly jobIndex: number; readonly errorCode: number }[];
+}
+
+/** Checks that the queue can take the jobs. In a shared request, each job has its own outcome. */
+function admitJobs(
+  queue: QueuePartition,
+  jobs: readonly (JobRecord | ProtocolError)[],
+  { isShared, withdrawn, replace, records }: RequestOf<typeof AddJobs>,
+): Admission {
+  const skipped = new Set(isShared ? withdrawn : []);
+  const admitted = new Map<number, JobRecord>();
+  const rejected = [];
+  let admittedBytes = 0;
+  for (const [jobIndex, job] of jobs.entries()) {
+    if (skipped.has(jobIndex)) continue;
+    try {
+      if (job instanceof ProtocolError) throw job;
+      checkUnreserved(queue, job.key);
+      const bytes = queue.core.isUnfinished(job.key) ? 0 : indexBytesOf(job.key.length);
+      if (isShared && bytes > 0) queue.checkCapacity(admittedBytes + bytes);
+      admittedBytes += bytes;
+      admitted.set(jobIndex, job);
+    } catch (error) {
+      if (!isShared) throw error;
+      rejected.push({ jobIndex, ...rejection(error) });
+    }
+  }
+  if (admittedBytes > 0 || replace) queue.checkCapacity(admittedBytes);
   if (replace) checkRange('the size of the records', records.byteLength, queue.maxJobBytes + maxExtraBatchBytes);
+  return { admitted, rejected };
+}
+
+/** Returns the indexes of the duplicates. */
+function addJobs(
+  queue: QueuePartition,
+  { admitted, rejected }: Admission,
+  request: RequestOf<typeof AddJobs>,
+): number[] {
+  const { core } = queue;
+  const { requestId, replace } = request;
   const add = (decision: Decision): number[] => {
-    const duplicates = jobs.flatMap((job, index) => (core.add(job, decision) ? [] : index));
-    core.addReceipts.write({ requestId, duplicates }, decision);
+    const duplicates: number[] = [];
+    for (const [index, job] of admitted) if (!core.add(job, decision)) duplicates.push(index);
+    core.addReceipts.write({ requestId, duplicates, rejected }, decision);
     return duplicates;
   };
   // The jobs and their receipt are one batch, so that a retry cannot undo a later replacement after a failover.
   const replaceAll = (decision: Decision): number[] => {
-    for (const job of jobs) core.replace(job, decision);
+    for (const job of admitted.values()) core.replace(job, decision);
     core.addReceipts.write({ requestId, duplicates: [] }, decision);
     return [];
   };
@@ -182,6 +234,7 @@ const handleAwaitJobs: Handle<typeof AwaitJobs> = async (deps, { queues: awaited
 
 const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) => {
   const { id, afterTime: time, afterOffset: offset } = request;
+  using later = blockLaterRequests(context);
   const queue = await open(deps, context, request.queue, 'READ');
   const limit = Math.max(1, Math.min(request.limit, maxJobsPerRequest));
   const found =
@@ -189,12 +242,15 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
       ? await context.inSteps(queue.core.list(stateOf(request), limit + 1, offset < 0 ? undefined : { time, offset }))
       : [queue.core.get(Buffer.from(id)) ?? []].flat();
   const isUncommitted = id !== null && queue.core.isReserved(Buffer.from(id));
-  let bytesLeft = context.reserveResponse(maxResponseBytes);
+  const maxBytesOf = (job: (typeof found)[number]): number => job.maxBytes + (job.stateOffset && maxStateBytes);
+  const wantedBytes = found.reduce((sum, job) => sum + maxBytesOf(job), 0);
+  let bytesLeft = context.reserveResponse(Math.min(wantedBytes, maxResponseBytes));
   const page = found
     .slice(0, limit)
     .filter(({ state }) => !request.finishedOnly || state === 'completed' || state === 'dead')
-    .filter((job, index) => (bytesLeft -= job.maxBytes + (job.stateOffset && maxStateBytes)) >= 0 || index === 0)
+    .filter((job, index) => (bytesLeft -= maxBytesOf(job)) >= 0 || index === 0)
     .map((job) => ({ ...job, progress: queue.core.progressOf(job.id) }));
+  if (id !== null && wantedBytes <= maxPipelinedLookupBytes) later.release();
   await queue.committed();
   const readable = await queue.log.lookUp(page.map((job) => job.offset));
   const all = page.map((job, index) => readable[index] ?? { key: job.id, value: null, timestamp: -1 });
@@ -259,6 +315,8 @@ const operations: Readonly<Record<number, Operation>> = {
 
 const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, context) => {
   const { requestId, ids, schedule } = request;
+  // A purge takes effect only after its scan, and a later lookup must see that effect.
+  using later = request.action === QueueAction.PURGE ? blockLaterRequests(context) : undefined;
   const queue = await open(deps, context, request.queue, operations[request.action] ?? 'WRITE');
   if (request.owner !== null && !deps.authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource))
     throw new ProtocolError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'a request with an owner needs CLUSTER_ACTION');
@@ -281,6 +339,7 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
   };
   const receiptOffset = core.alterReceipts.find(requestId);
   let result = receiptOffset === undefined ? queue.decide(apply, { confirm: true }) : {};
+  later?.release();
   const offset = receiptOffset ?? replica.nextOffset - 1;
   const logEnd = { topicId: replica.topicId, leaderEpoch: replica.log?.epochAt(offset) ?? -1, offset };
   await queue.committed();

@@ -6,6 +6,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { blockedText, unresponsiveAfterMs } from '../problem-list.ts';
 import { IdleWorkers } from './idle-workers.ts';
 import { ReplacementOrder } from './replacement-order.ts';
+import { SharedAdds } from './shared-adds.ts';
 import type { Worker } from './worker.ts';
 
 /** The AddJobs requests of one queue that are in flight. */
@@ -20,6 +21,7 @@ interface PendingAdds {
 export class QueueClient {
   readonly cluster: Cluster;
   readonly admin: Admin;
+  readonly adds: SharedAdds;
   readonly idle: IdleWorkers;
   readonly replacements: ReplacementOrder;
   /** The workers that have not closed yet, and those that an error has stopped until they are closed. */
@@ -37,6 +39,7 @@ export class QueueClient {
     this.cluster = cluster;
     this.replacements = new ReplacementOrder(cluster.world);
     this.admin = admin;
+    this.adds = new SharedAdds(this);
     this.idle = new IdleWorkers(cluster);
     // An ID must not start with a hyphen, so that it can be passed as a command-line argument.
     this.#idPrefix = randomUuid(cluster.world.random).replace(/[-_]/g, '0').slice(0, 16);

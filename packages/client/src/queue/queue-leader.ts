@@ -30,6 +30,9 @@ interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'ret
 
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
 
+/** Returns the random ID by which the leader recognizes the retries of a request. */
+export const nextRequestId = ({ world }: Cluster): number => 1 + Math.floor(world.random.next() * 2 ** 52);
+
 export async function listQueues(cluster: Cluster, options: CallOptions): Promise<string[]> {
   const response = await cluster.request(routeTo.anyBroker, ListQueues, {}, options).catch(explainUnsupported);
   return response.queues.sort();

@@ -266,7 +266,8 @@ export class Call implements RequestContext, PipelinedCall, LargeRequest {
   inSteps<Result>(steps: Iterator<unknown, Result>): Result | Promise<Result> {
     const timed = this.#cost?.timeSteps(steps) ?? steps;
     const result = this.route.scheduler.run(this.#queue === undefined ? timed : markingBusy(this, timed));
-    if (!(result instanceof Promise)) return result;
+    // In nested calls, the outer one ends the ordered work.
+    if (!(result instanceof Promise) || this.isInOrderedWork) return result;
     this.isInOrderedWork = true;
     return result.finally(() => {
       this.isInOrderedWork = false;

@@ -84,9 +84,18 @@ export const AddJobs = api('AddJobs', {
     replace: boolean({ default: false, tag: 1 }),
     // In a retry with `replace`, the time since the first attempt.
     retryAgeMs: int32({ default: -1, tag: 2 }),
+    // The jobs belong to different callers, so one job's error does not reject the others. Excludes `replace`.
+    isShared: boolean({ default: false, tag: 3 }),
+    // With `isShared`, the indexes of the records to skip, because their callers have stopped waiting.
+    withdrawn: array(int32(), { tag: 4 }),
   },
-  // The indexes of the records that were not added.
-  response: { ...result, duplicates: array(int32()) },
+  response: {
+    ...result,
+    // The indexes of the records that were not added because an unfinished job has their ID.
+    duplicates: array(int32()),
+    // With `isShared`, the records that were not added because of an error.
+    rejected: array({ jobIndex: int32(), ...error }, { tag: 0 }),
+  },
 });
 
 /**

@@ -7,6 +7,7 @@ import {
   bytes,
   data,
   ErrorCode,
+  int16,
   int32,
   int64,
   int8,
@@ -87,6 +88,7 @@ export const ReceiptValue = data('ReceiptValue', {
     count: int32({ default: 0, tag: 0 }),
     forgottenUpTo: int64({ default: -1, tag: 1 }),
     formerState: int8({ default: -1, tag: 2 }),
+    rejected: array({ jobIndex: int32(), errorCode: int16() }, { tag: 3 }),
   },
 });
 
@@ -123,36 +125,54 @@ export function dueTimeOf({ at, delayMs }: { readonly at?: Millis; readonly dela
   return Math.min(Math.ceil(Math.max(0, at || 0, from + Math.max(0, delayMs || 0))), maxTime);
 }
 
+interface BatchLimits {
+  readonly maxJobs: number;
+  /** The limit for each job. */
+  readonly maxBytes: number;
+}
+
 /** Returns the job records of a client's batch. Throws a ProtocolError if one of them is invalid. */
-export function parseJobs(batch: Chunks, limits: { readonly maxJobs: number; readonly maxBytes: number }): JobRecord[] {
-  const invalid = (detail: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_RECORD, detail);
+export function parseJobs(batch: Chunks, limits: BatchLimits): JobRecord[] {
+  return Array.from(parseEachJob(batch, limits), (job) => {
+    if (job instanceof ProtocolError) throw job;
+    return job;
+  });
+}
+
+/** Yields each job record of a client's batch, or its error. Throws a ProtocolError if the batch itself is invalid. */
+export function* parseEachJob(batch: Chunks, limits: BatchLimits): Generator<JobRecord | ProtocolError> {
   const header = readBatchHeader(batch);
-  if (header?.codec !== 'none') throw invalid('a job queue requires an uncompressed batch');
-  if (header.recordCount > limits.maxJobs) throw invalid(`a batch can have at most ${limits.maxJobs} jobs`);
-  const jobs: JobRecord[] = [];
+  if (header?.codec !== 'none') throw invalidRecord('a job queue requires an uncompressed batch');
+  if (header.recordCount > limits.maxJobs) throw invalidRecord(`a batch can have at most ${limits.maxJobs} jobs`);
+  const headerLimits = `a job can have at most ${maxHeaders} headers, and a batch ${maxHeadersPerBatch}`;
   let headerCount = 0;
   for (const cursor = recordCursor(batch, header); cursor.next();) {
+    if (cursor.headerCount > maxHeaders) {
+      yield invalidRecord(headerLimits);
+      continue;
+    }
     headerCount += cursor.headerCount;
-    if (cursor.headerCount > maxHeaders || headerCount > maxHeadersPerBatch)
-      throw invalid(`a job can have at most ${maxHeaders} headers, and a batch ${maxHeadersPerBatch}`);
-    const { key, value, timestamp, headers } = new BatchRecord(cursor);
-    if (key === null || !key[0] || key.length > maxJobIdBytes || !isUtf8(key))
-      throw invalid(`the key of a job is its ID, which must have 1 to ${maxJobIdBytes} UTF-8 bytes and no leading NUL`);
-    if (value === null) throw invalid('the value of a job must not be null');
-    const { priority } = jobHeaderOf(headers);
-    if (priority < jobPriorities.highest || priority > jobPriorities.lowest)
-      throw invalid(`the priority is ${priority}, but must be from 1 to 5`);
-    const job = { key, value, timestamp, headers };
-    const size = batchHeaderLength + maxSizeOfRecord(job);
-    if (size > limits.maxBytes)
-      throw new ProtocolError(
-        ErrorCode.MESSAGE_TOO_LARGE,
-        `a job has ${size} bytes, above the limit of ${limits.maxBytes}`,
-      );
-    jobs.push(job);
+    if (headerCount > maxHeadersPerBatch) throw invalidRecord(headerLimits);
+    yield parseJob(new BatchRecord(cursor), limits.maxBytes);
   }
-  return jobs;
 }
+
+function parseJob({ key, value, timestamp, headers }: BatchRecord, maxBytes: number): JobRecord | ProtocolError {
+  if (key === null || !key[0] || key.length > maxJobIdBytes || !isUtf8(key))
+    return invalidRecord(
+      `the key of a job is its ID, which must have 1 to ${maxJobIdBytes} UTF-8 bytes and no leading NUL`,
+    );
+  if (value === null) return invalidRecord('the value of a job must not be null');
+  const { priority } = jobHeaderOf(headers);
+  if (priority < jobPriorities.highest || priority > jobPriorities.lowest)
+    return invalidRecord(`the priority is ${priority}, but must be from 1 to 5`);
+  const job = { key, value, timestamp, headers };
+  const size = batchHeaderLength + maxSizeOfRecord(job);
+  if (size <= maxBytes) return job;
+  return new ProtocolError(ErrorCode.MESSAGE_TOO_LARGE, `a job has ${size} bytes, above the limit of ${maxBytes}`);
+}
+
+const invalidRecord = (detail: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_RECORD, detail);
 
 /** One decision of a queue: its time, and the records that must be appended at the log end before any others. */
 export class Decision {

@@ -1,15 +1,18 @@
 /** Tests that independent operations on one connection do not wait for each other, and still keep their order. */
-import { routeTo } from '@tidelog/client';
+import { routeTo, type Queue, type RequestEvent } from '@tidelog/client';
 import { Chunks, must, type Millis } from '@tidelog/base';
 import {
   AddPartitionsToTxn,
+  AlterQueue,
   buildBatch,
   EndTxn,
   Fetch,
   InitProducerId,
+  ListJobs,
   Metadata,
   OffsetCommit,
   Produce,
+  QueueAction,
   TxnOffsetCommit,
 } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -184,7 +187,12 @@ test("a client's transactional producers delay neither each other nor its ordina
 });
 
 test('a producer closes its own connections, but only after its commit has ended', async () => {
-  const { cluster, kafka } = await start();
+  const { cluster } = await start();
+  const failed: string[] = [];
+  const onCompleted = ({ api, error }: RequestEvent): void => {
+    if (error !== undefined) failed.push(api.name);
+  };
+  const kafka = cluster.client('closing', { requestListener: { onCompleted } });
   const countSockets = (): number =>
     cluster.sim.nodes.flatMap(({ owner }) => cluster.sim.network.socketsOf(must(owner))).length;
   const transactAndClose = async (): Promise<void> => {
@@ -202,6 +210,41 @@ test('a producer closes its own connections, but only after its commit has ended
   await cluster.run(transactAndClose);
   const before = countSockets();
   for (const _ of range(10)) await cluster.run(transactAndClose);
+  expect(failed).toEqual([]);
   // The brokers can open a few more connections to each other.
   expect(countSockets()).toBeLessThan(before + 10);
+});
+
+/** Returns the time of 20 concurrent reads, each of which follows a write and therefore waits for the replicas. */
+async function timeOfReads(value: string, read: (queue: Queue) => Promise<unknown>): Promise<Millis> {
+  const { cluster, kafka, timeOf } = await start();
+  const queue = kafka.queue('jobs', { replicationFactor: 3 });
+  await cluster.run(() => queue.add(value, { id: 'job' }));
+  return await timeOf(() => Promise.all(range(20).flatMap(() => [queue.reschedule('job'), read(queue)])));
+}
+
+test('lookups of jobs share their round trips', async () => {
+  expect(await timeOfReads('small', (queue) => queue.get('job'))).toBeLessThan(3 * rttMs);
+});
+
+test.for([
+  { what: 'scan', value: 'small', read: (queue: Queue) => queue.list({ state: 'waiting' }) },
+  { what: 'lookup of a large job', value: 'x'.repeat(200_000), read: (queue: Queue) => queue.get('job') },
+])('a connection runs one $what at a time, which bounds its memory', async ({ value, read }) => {
+  expect(await timeOfReads(value, read)).toBeGreaterThan(15 * rttMs);
+});
+
+test('a lookup sees the effect of an earlier purge on its connection', async () => {
+  const { cluster, kafka } = await start();
+  await cluster.run(async () => {
+    await kafka.queue('jobs').add('value', { id: 'job' });
+    const leader = routeTo.leader('jobs', 0);
+    const purge = { queue: 'jobs', action: QueueAction.PURGE, state: 0 };
+    const { logEnd } = await kafka.cluster.request(leader, AlterQueue, purge);
+    const [purged, found] = await Promise.all([
+      kafka.cluster.request(leader, AlterQueue, { ...purge, logEnd }),
+      kafka.cluster.request(leader, ListJobs, { queue: 'jobs', id: 'job' }),
+    ]);
+    expect([purged.count, found.jobs]).toEqual([1, []]);
+  });
 });
