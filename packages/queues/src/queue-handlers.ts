@@ -23,6 +23,7 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { clusterResource } from '@tidelog/security';
+import { AwaitSessions } from './await-sessions.ts';
 import { indexBytesOf } from './core/job-table.ts';
 import { isFinished, type JobState, type UnchangedJobs } from './core/job-lists.ts';
 import {
@@ -40,12 +41,10 @@ import type { Receipts } from './core/receipts.ts';
 import { scheduleBytesOf, type Definition } from './core/schedules.ts';
 import { handleFetchJobs } from './job-delivery.ts';
 import { isJobQueue } from './queue-manager.ts';
-import type { JobWaiter, QueuePartition } from './queue-partition.ts';
+import type { QueuePartition } from './queue-partition.ts';
 import {
-  awaitJobs,
   blockLaterRequests,
   checkRange,
-  find,
   invalid,
   maxResponseBytes,
   open,
@@ -54,14 +53,9 @@ import {
   type QueueRequestDeps,
 } from './queue-request.ts';
 
-interface Deps extends QueueRequestDeps {
-  /** The parked AwaitJobs request of each connection. */
-  readonly waiters: Map<number, JobWaiter>;
-}
-
 /** A handler rejects its request by throwing a ProtocolError. */
 type Handle<A extends Api> = (
-  deps: Deps,
+  deps: QueueRequestDeps,
   request: RequestOf<A>,
   context: RequestContext,
 ) => Promise<ResponseInputOf<A>>;
@@ -72,13 +66,11 @@ const maxStateBytes = 20 * 1024;
 const maxExtraBatchBytes = 1024 * 1024;
 /** A lookup that can return more than this runs alone, which bounds the memory of a connection's lookups. */
 const maxPipelinedLookupBytes = 128 * 1024;
-const maxAwaitMs: Millis = 60_000;
-const maxAwaitedQueues = 5000;
 /** Covers the time that a retry is in transit, and the difference between the clocks of two leaders. */
 const retryMarginMs: Millis = 2000;
 
-export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
-  const deps = { ...parts, waiters: new Map<number, JobWaiter>() };
+export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
+  const sessions = new AwaitSessions(deps);
   const route = <A extends Api>(api: A, handle: Handle<A>, empty: ResponseInputOf<A> & object): BoundHandler => {
     const respond: Handle<A> = (_, request, context) =>
       handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(error) }));
@@ -88,7 +80,7 @@ export function queueHandlers(parts: QueueRequestDeps): BoundHandler[] {
   return [
     route(AddJobs, handleAddJobs, { duplicates: [] }),
     route(FetchJobs, handleFetchJobs, { lost: [], jobs: [] }),
-    route(AwaitJobs, handleAwaitJobs, { queues: [] }),
+    route(AwaitJobs, (_, request, context) => sessions.handle(request, context), { queues: [] }),
     route(ListJobs, handleListJobs, { jobs: [] }),
     route(ListSchedules, handleListSchedules, { schedules: [] }),
     route(ListQueues, handleListQueues, { queues: [] }),
@@ -206,31 +198,6 @@ function checkUnreserved({ core }: QueuePartition, id: Buffer): void {
   if (core.isReserved(id))
     throw new ProtocolError(ErrorCode.CONCURRENT_TRANSACTIONS, 'an uncommitted record has the ID of a job');
 }
-
-const handleAwaitJobs: Handle<typeof AwaitJobs> = async (deps, { queues: awaited, maxWaitMs }, context) => {
-  const { waiters, world } = deps;
-  waiters.get(context.connectionId)?.wake();
-  checkRange('the number of queues', awaited.length, maxAwaitedQueues);
-  const queues: QueuePartition[] = [];
-  const failed: ResponseInputOf<typeof AwaitJobs>['queues'][number][] = [];
-  for (const name of new Set(awaited)) {
-    const queue = find(deps, context, name, 'READ');
-    if ('errorCode' in queue) failed.push({ queue: name, ...queue });
-    else queues.push(queue);
-  }
-  const ready = () =>
-    queues
-      .filter(({ core, isLoaded }) => !isLoaded || core.available(world.clock.wall()) > 0)
-      .map(({ replica }) => ({ queue: replica.topic }));
-  if (failed.length === 0 && ready().length === 0) {
-    const waiter = awaitJobs(deps, queues, Math.min(maxWaitMs, maxAwaitMs));
-    waiters.set(context.connectionId, waiter);
-    context.onClose(waiter.wake);
-    await waiter.woken;
-    if (waiters.get(context.connectionId) === waiter) waiters.delete(context.connectionId);
-  }
-  return { queues: [...failed, ...ready()] };
-};
 
 const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) => {
   const { id, afterTime: time, afterOffset: offset } = request;
@@ -446,7 +413,7 @@ function ownerOf({ principal, clientId, remoteAddress, listenerName }: RequestCo
 
 /** Rejects the request if the client is over its quota already, for example through other connections. */
 function charge(
-  { quotas }: Deps,
+  { quotas }: QueueRequestDeps,
   context: RequestContext,
   quota: 'producer_byte_rate' | 'consumer_byte_rate',
   bytes: number,

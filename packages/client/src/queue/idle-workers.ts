@@ -1,9 +1,10 @@
 /** Waits for jobs on behalf of all idle workers of a client, with one long poll per broker. */
-import { sleep, type Millis } from '@tidelog/base';
+import { getOrCreate, sleep, type Millis } from '@tidelog/base';
 import { AwaitJobs, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
-import { throwIfError } from '../kafka-error.ts';
+import { hasCode, throwIfError } from '../kafka-error.ts';
+import { AwaitSession, type SessionRequest } from './core/await-session.ts';
 
 export interface IdleWorker {
   readonly queue: string;
@@ -16,65 +17,87 @@ const maxWaitMs: Millis = 5000;
 
 export class IdleWorkers {
   readonly #cluster: Cluster;
-  readonly #idle = new Set<IdleWorker>();
-  /** The queues of the latest poll in flight, by broker. */
-  readonly #polls = new Map<number, ReadonlySet<string>>();
+  /** By queue. No set is empty. */
+  readonly #idle = new Map<string, Set<IdleWorker>>();
+  /** The queues whose idle workers or leader may have changed since the last requests. */
+  readonly #changed = new Set<string>();
+  /** By broker. */
+  readonly #sessions = new Map<number, AwaitSession>();
   #isScheduled = false;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    cluster.metadata.onUpdate(() => this.#onChanged(this.#idle.keys()));
   }
 
   add(worker: IdleWorker): void {
-    if (this.#idle.has(worker)) return;
-    this.#idle.add(worker);
-    this.#schedule();
+    getOrCreate(this.#idle, worker.queue, () => new Set()).add(worker);
+    this.#onChanged([worker.queue]);
   }
 
   remove(worker: IdleWorker): void {
-    this.#idle.delete(worker);
+    const workers = this.#idle.get(worker.queue);
+    if (workers?.delete(worker) !== true || workers.size > 0) return;
+    this.#idle.delete(worker.queue);
+    this.#onChanged([worker.queue]);
   }
 
-  #schedule(): void {
+  /** Sends the requests that are due at the end of this event loop iteration. */
+  #onChanged(queues: Iterable<string>): void {
+    for (const queue of queues) this.#changed.add(queue);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#cluster.world.timers.endOfTurn(() => {
       this.#isScheduled = false;
-      const { image } = this.#cluster.metadata;
-      const byLeader = Map.groupBy(this.#idle, ({ queue }) => image.leaderOf(queue, 0)?.nodeId);
-      for (const [nodeId, workers] of byLeader) {
-        const queues = new Set(workers.map(({ queue }) => queue));
-        if (nodeId === undefined) this.#wake(queues);
-        else if (workers.some(({ queue }) => !this.#polls.get(nodeId)?.has(queue))) void this.#poll(nodeId, queues);
+      const changed = [...this.#changed];
+      this.#changed.clear();
+      for (const queue of changed) this.#assign(queue);
+      for (const [nodeId, session] of this.#sessions) {
+        const request = session.takeRequest();
+        if (request !== undefined) void this.#poll(nodeId, session, request);
       }
     });
   }
 
-  async #poll(nodeId: number, queues: ReadonlySet<string>): Promise<void> {
+  /** Puts a queue with idle workers into the session of its leader, and removes it from all others. */
+  #assign(queue: string): void {
+    for (const session of this.#sessions.values()) session.forget(queue);
+    if (!this.#idle.has(queue)) return;
+    const leader = this.#cluster.metadata.image.leaderOf(queue, 0);
+    if (leader === undefined) this.#wake(queue);
+    else getOrCreate(this.#sessions, leader.nodeId, () => new AwaitSession()).watch(queue);
+  }
+
+  async #poll(nodeId: number, session: AwaitSession, changes: SessionRequest): Promise<void> {
     const cluster = this.#cluster;
-    this.#polls.set(nodeId, queues);
-    const request = { queues: [...queues], maxWaitMs };
-    const routedPartitions = () => request.queues.map((topic) => ({ topic, partition: 0 }));
+    const request = { ...changes, maxWaitMs };
+    const routedPartitions = () => session.queues.map((topic) => ({ topic, partition: 0 }));
     const options = { purpose, waitMs: maxWaitMs, requestTimeoutMs: 2 * maxWaitMs, routedPartitions };
     try {
       const response = await cluster.requestOnce(routeTo.broker(nodeId), AwaitJobs, request, options);
       throwIfError('Cannot wait for jobs', response.errorCode, response.errorMessage);
+      session.onResponse(response.queues.map(({ queue }) => queue));
       for (const { queue, errorCode } of response.queues) {
         if (errorCode !== ErrorCode.NONE) cluster.invalidate(routeTo.leader(queue, 0));
-        this.#wake(new Set([queue]));
+        this.#wake(queue);
       }
+      this.#onChanged([]);
     } catch (err) {
+      if (this.#sessions.get(nodeId) !== session) return;
+      this.#sessions.delete(nodeId);
+      // The broker has no session for a new connection. The next request starts one with all queues.
+      if (hasCode(err, 'INVALID_FETCH_SESSION_EPOCH') && changes.sessionEpoch > 0)
+        return this.#onChanged(session.queues);
       cluster.logger.debug({ nodeId, err }, 'waiting for jobs failed; retrying');
       if (!cluster.isClosed) await sleep(cluster.world, cluster.backoff.baseMs);
-      this.#wake(queues);
+      for (const queue of session.queues) this.#wake(queue);
     }
-    if (this.#polls.get(nodeId) === queues) this.#polls.delete(nodeId);
-    this.#schedule();
   }
 
-  #wake(queues: ReadonlySet<string>): void {
-    for (const worker of this.#idle) {
-      if (queues.has(worker.queue) && this.#idle.delete(worker)) worker.wake();
+  #wake(queue: string): void {
+    for (const worker of this.#idle.get(queue) ?? []) {
+      this.remove(worker);
+      worker.wake();
     }
   }
 }

@@ -140,11 +140,22 @@ export const FetchJobs = api('FetchJobs', {
   },
 });
 
-/** Waits until one of the queues has a job to acquire or an error. The connection's next AwaitJobs ends the wait. */
+/**
+ * Waits until one of the watched queues has a job to acquire or an error. The connection's next AwaitJobs ends the
+ * wait. The leader keeps a connection's watched queues in a session, and stops watching those that it has reported.
+ */
 export const AwaitJobs = api('AwaitJobs', {
   key: 1011,
   ...version0,
-  request: { queues: array(string()), maxWaitMs: int32() },
+  request: {
+    // The queues to add to the session.
+    queues: array(string()),
+    maxWaitMs: int32(),
+    // 0 starts a new session, and each later request counts up. Any other value gets INVALID_FETCH_SESSION_EPOCH.
+    sessionEpoch: int64({ default: 0, tag: 0 }),
+    // The queues to remove from the session.
+    forgotten: array(string(), { tag: 1 }),
+  },
   response: { ...result, queues: array({ queue: string(), ...error }) },
 });
 
