@@ -5,6 +5,7 @@ import { untilStalled } from '../cluster/close-timeout.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { blockedText, unresponsiveAfterMs } from '../problem-list.ts';
 import { IdleWorkers } from './idle-workers.ts';
+import { QueueCreator } from './queue-creator.ts';
 import { ReplacementOrder } from './replacement-order.ts';
 import { SharedAdds } from './shared-adds.ts';
 import type { Worker } from './worker.ts';
@@ -22,6 +23,7 @@ export class QueueClient {
   readonly cluster: Cluster;
   readonly admin: Admin;
   readonly adds: SharedAdds;
+  readonly creator: QueueCreator;
   readonly idle: IdleWorkers;
   readonly replacements: ReplacementOrder;
   /** The workers that have not closed yet, and those that an error has stopped until they are closed. */
@@ -40,6 +42,7 @@ export class QueueClient {
     this.replacements = new ReplacementOrder(cluster.world);
     this.admin = admin;
     this.adds = new SharedAdds(this);
+    this.creator = new QueueCreator(cluster, admin);
     this.idle = new IdleWorkers(cluster);
     // An ID must not start with a hyphen, so that it can be passed as a command-line argument.
     this.#idPrefix = randomUuid(cluster.world.random).replace(/[-_]/g, '0').slice(0, 16);

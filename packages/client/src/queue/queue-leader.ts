@@ -1,6 +1,6 @@
 /** Sends requests to the leader of a queue, and creates the queue if it is missing. */
 import type { RequestFor } from '@tidelog/net';
-import { ErrorCode, ListQueues, type Api, type ResponseOf } from '@tidelog/protocol';
+import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Admin } from '../admin/admin.ts';
 import { settle } from '../admin/items.ts';
 import { deleteTopicById } from '../admin/topics.ts';
@@ -8,18 +8,14 @@ import type { CallOptions } from '../call-options.ts';
 import type { Cluster, RequestOnceOptions, RequestOptions } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
-import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
+import { brokerError, hasCode, isRetriableError } from '../kafka-error.ts';
+import { explainUnsupported, listQueues, type QueueCreator } from './queue-creator.ts';
 
-/** Small segments and short-lived tombstones free the space of finished jobs soon, and keep a replay short. */
-const topicConfig = {
-  'job.queue.enable': true,
-  'cleanup.policy': 'compact',
-  'segment.bytes': 4 * 1024 * 1024,
-  'segment.ms': 3_600_000,
-  'min.cleanable.dirty.ratio': 0.2,
-  'max.compaction.lag.ms': 86_400_000,
-  'delete.retention.ms': 600_000,
-};
+interface QueueLeaderHost {
+  readonly cluster: Cluster;
+  readonly admin: Admin;
+  readonly creator: QueueCreator;
+}
 
 interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry' | 'onUploadProgress'> {
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
@@ -33,20 +29,16 @@ export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNO
 /** Returns the random ID by which the leader recognizes the retries of a request. */
 export const nextRequestId = ({ world }: Cluster): number => 1 + Math.floor(world.random.next() * 2 ** 52);
 
-export async function listQueues(cluster: Cluster, options: CallOptions): Promise<string[]> {
-  const response = await cluster.request(routeTo.anyBroker, ListQueues, {}, options).catch(explainUnsupported);
-  return response.queues.sort();
-}
-
 export class QueueLeader {
   readonly #admin: Admin;
+  readonly #creator: QueueCreator;
   readonly #replicationFactor: number | undefined;
-  #creating: Promise<void> | undefined;
   readonly cluster: Cluster;
   readonly name: string;
 
-  constructor({ cluster, admin }: { cluster: Cluster; admin: Admin }, name: string, replicationFactor?: number) {
+  constructor({ cluster, admin, creator }: QueueLeaderHost, name: string, replicationFactor?: number) {
     this.#admin = admin;
+    this.#creator = creator;
     this.#replicationFactor = replicationFactor;
     this.cluster = cluster;
     this.name = name;
@@ -96,7 +88,7 @@ export class QueueLeader {
 
   /** Creates the topic unless it exists. Concurrent calls share their requests. */
   create(): Promise<void> {
-    return (this.#creating ??= this.#create().finally(() => (this.#creating = undefined)));
+    return this.#creator.create(this.name, this.#replicationFactor);
   }
 
   /** Never deletes an ordinary topic, or a queue that a worker has created again before a retry. */
@@ -120,23 +112,4 @@ export class QueueLeader {
       return false;
     }
   }
-
-  async #create(): Promise<void> {
-    const { name } = this;
-    // This also fails with a clear error on a cluster without job queues.
-    if ((await listQueues(this.cluster, {})).includes(name)) return;
-    const topic = { partitions: 1, replicationFactor: this.#replicationFactor, config: topicConfig };
-    const [error] = Object.values((await settle(this.#admin.createTopics({ [name]: topic }))).failures);
-    if (error === undefined || error.code === 'TOPIC_ALREADY_EXISTS') return;
-    if (error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error;
-    const grant = `tidelog acls create --allow-principal User:NAME --operation Create --topic ${name}`;
-    const text = `Cannot create queue ${name}: ${error.code}. Call queue.setUp() as an administrator, or run: ${grant}`;
-    throw new KafkaError(error.code, text, { cause: error });
-  }
-}
-
-function explainUnsupported(cause: unknown): never {
-  if (!hasCode(cause, 'UNSUPPORTED_VERSION')) throw cause;
-  const text = 'The cluster does not support job queues, which require Tidelog. On Apache Kafka, use shareConsumer()';
-  throw new KafkaError('UNSUPPORTED_VERSION', text, { cause });
 }

@@ -248,3 +248,42 @@ test('a lookup sees the effect of an earlier purge on its connection', async () 
     expect([purged.count, found.jobs]).toEqual([1, []]);
   });
 });
+
+test('queues that are created together share requests, and each gets its own error', async () => {
+  const { cluster } = await start();
+  const sent: string[] = [];
+  const kafka = cluster.client('creator', { requestListener: { onSent: ({ api }) => void sent.push(api.name) } });
+  const factors = [...range(20).map(() => 1), 4, 100_000];
+  const setUp = (replicationFactor: number, index: number) => kafka.queue(`q${index}`, { replicationFactor }).setUp();
+  const results = await cluster.run(() => Promise.allSettled(factors.map(setUp)));
+  expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([
+    { reason: { code: 'INVALID_REPLICATION_FACTOR' } },
+    { reason: { code: 'INVALID_ARGUMENT' } },
+  ]);
+  expect(sent.filter((name) => name === 'CreateTopics' || name === 'ListQueues')).toEqual([
+    'ListQueues',
+    'CreateTopics',
+  ]);
+});
+
+test('a worker reports no error if the creation of its queue takes long', async () => {
+  const { cluster, kafka } = await start();
+  const createTopics = kafka.admin.createTopics.bind(kafka.admin);
+  kafka.admin.createTopics = (topics) => cluster.sleep(15_000).then(() => createTopics(topics));
+  const errors: unknown[] = [];
+  await cluster.run(() =>
+    kafka
+      .queue('slow')
+      .work(() => undefined, { onError: (error) => void errors.push(error) })
+      .ready(),
+  );
+  expect(errors).toEqual([]);
+});
+
+test('a worker is unhealthy if its queue stays unknown after its creation', async () => {
+  const { cluster, kafka } = await start();
+  kafka.admin.createTopics = () => Promise.resolve({});
+  const worker = kafka.queue('lost').work(() => undefined);
+  await cluster.run(() => cluster.sleep(15_000));
+  expect(worker.health().problems).toEqual([expect.stringContaining('was created, but its leader is not known yet')]);
+});
