@@ -13,6 +13,7 @@ import { SimClient } from '../workload/sim-client.ts';
 import { injectApplicationFaults, Slot } from '../workload/slot.ts';
 import { CheckedConsumer, type RebalanceProtocol } from './checked-consumer.ts';
 import { ClientTopics, narrowTopic, narrowTopicBytes, partitionCounts } from './client-topics.ts';
+import { commitInBursts } from './commit-bursts.ts';
 import { MemberProgram } from './member-program.ts';
 import { ProducerSession } from './producer-session.ts';
 import { injectConsumerFaults, injectProducerFaults } from './request-faults.ts';
@@ -69,6 +70,9 @@ export class ClientWorkload {
     const number = this.#applications++;
     const application = new Application({ cluster, random: this.#random.fork(), name: 'sender', number });
     application.spawn(() => this.#produce(application));
+    const host = { cluster, random: this.#random.fork(), number: this.#applications++ };
+    const committer = new Application({ ...host, name: 'committer' });
+    committer.spawn(() => commitInBursts(committer, () => this.#injectsFaults));
     for (const slot of this.#slots) slot.start();
     this.#stopMemberFaults = injectApplicationFaults(cluster, this.#random.fork(), this.#slots, meanMemberFaultMs);
   }

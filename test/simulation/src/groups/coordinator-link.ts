@@ -41,6 +41,11 @@ export class CoordinatorLink {
     return this.#options.client.now;
   }
 
+  /** True if `call` sends its request immediately, so that consecutive calls stay in order. */
+  get isKnown(): boolean {
+    return this.#nodeId !== undefined;
+  }
+
   /**
    * Sends a request to the coordinator. Returns undefined if no coordinator is available or no response arrives. Even
    * then, the coordinator may have processed the request.

@@ -11,6 +11,7 @@ import {
   errorName,
   Fetch,
   isRetriable,
+  Metadata,
   OffsetCommit,
   OffsetFetch,
   recordsOf,
@@ -46,6 +47,8 @@ interface Owned {
   /** The leader epoch of the last record. A leader with an older epoch may not have that record (KIP-320). */
   leaderEpoch: number;
   committed: number;
+  /** The offset of the latest commit, even if its outcome is unknown. */
+  sent: number;
 }
 
 type Fetched = ResponseOf<typeof Fetch>['responses'][number]['partitions'][number];
@@ -83,7 +86,7 @@ export class PartitionReader {
     const { member, history } = this.#options;
     const given = partitions.filter((partition) => !this.#owned.has(partition));
     for (const partition of given) {
-      const nothing = { position: undefined, leaderEpoch: -1, committed: -1 };
+      const nothing = { position: undefined, leaderEpoch: -1, committed: -1, sent: -1 };
       this.#owned.set(partition, { partition, since: member.epoch, ...nothing });
     }
     history.onAssigned(member, given, requested);
@@ -175,7 +178,11 @@ export class PartitionReader {
     }));
     const topics = [{ topic: sharedTopic, topicId, partitions }];
     const request = { maxWaitMs: 500, minBytes: 1, maxBytes: 65_536, topics, forgottenTopicsData: [] };
-    const response = await client.send({ nodeId, channel: 'fetch' }, Fetch, request).catch(onlyNetworkErrors);
+    const to = { nodeId, channel: 'fetch' };
+    const fetching = client.send(to, Fetch, request).catch(onlyNetworkErrors);
+    // Like librdkafka, the member sends other requests after its long poll, which ends the poll early.
+    if (client.random.next() < 0.1) void client.send(to, Metadata, { topics: [] }).catch(onlyNetworkErrors);
+    const response = await fetching;
     const fetched = response?.responses[0]?.partitions ?? [];
     let isGood = fetched.length > 0 || response?.errorCode === ErrorCode.NONE;
     for (const one of fetched) {
@@ -217,13 +224,25 @@ export class PartitionReader {
     return true;
   }
 
+  /** Sometimes sends several commits without waiting for their responses. The last has the current positions. */
   async #commit(): Promise<void> {
+    const { client, link } = this.#options;
+    const lags = link.isKnown && client.random.next() < 0.3 ? [2, 1, 0] : [0];
+    await Promise.all(lags.map((lag) => this.#commitPositions(lag)));
+  }
+
+  /** Commits the offset that is `lag` records before each position, unless a higher one may be committed already. */
+  async #commitPositions(lag: number): Promise<void> {
     const { client, link, member, history } = this.#options;
     const topicId = client.topicId(sharedTopic);
-    const ahead = [...this.#owned.values()].filter(({ position = -1, committed }) => position > committed);
+    const ahead = [...this.#owned.values()].filter(
+      ({ position = -1, committed, sent }) => position - lag > committed && position - lag >= sent,
+    );
     if (ahead.length === 0 || topicId === undefined) return;
     const attempts = ahead.map((owned) => {
-      const { partition, since, position: offset = 0 } = owned;
+      const { partition, since, position = 0 } = owned;
+      const offset = position - lag;
+      owned.sent = offset;
       return { owned, offset, notify: history.onCommit(member, { partition, since, offset }) };
     });
     const partitions = attempts.map(({ owned, offset }) => ({

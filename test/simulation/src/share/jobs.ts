@@ -1,8 +1,17 @@
 /** The applications that add jobs to a queue and run them. */
-import { RetryLater, UnrecoverableError, type Job, type Queue, type Transaction } from '@tidelog/client';
-import { must } from '@tidelog/base';
+import {
+  hasCode,
+  RetryLater,
+  UnrecoverableError,
+  type AddOptions,
+  type Job,
+  type Queue,
+  type Transaction,
+} from '@tidelog/client';
+import { errorMessage, must } from '@tidelog/base';
 import type { Application } from '../workload/application.ts';
 import { SimulatedCrash } from '../workload/slot.ts';
+import { abortedPrefix } from './oracle/delivery-history.ts';
 import type { JobHistory, SimJob } from './oracle/job-history.ts';
 import {
   jobAttempts,
@@ -51,6 +60,7 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
     else await add(undefined, '');
     if (draw >= 0.1) history.onAdded(job);
     if (count % 3 === 1) await replaceJob(application, `${replacedPrefix}${job.name}`, history);
+    if (count % 3 === 2) await callConcurrently(options, job.name, history);
     if (count % 3 > 0) continue;
     const reminder = { ...job, name: `reminder ${job.name}`, delayMs: reminderDelayMs };
     const remind = () => queue.add(reminder, { id: reminder.name, delayMs: reminderDelayMs });
@@ -60,6 +70,46 @@ export async function addJobs(options: LoadOptions, history: JobHistory): Promis
     if (random.next() < 0.5) history.onAdded(reminder);
     else history.onCanceled(reminder, { wasFound: (await queue.cancel(reminder.name)) !== undefined });
   }
+}
+
+/** Makes calls that share requests, like a service that handles many users. Some fail, which must not affect others. */
+async function callConcurrently(options: LoadOptions, prefix: string, history: JobHistory): Promise<void> {
+  const { application, usesTransactions } = options;
+  const queue = queueOf(application);
+  const addedAt = Math.floor(application.now) - 1;
+  const jobOf = (name: string): SimJob => ({ name, behavior: 'succeeds', addedAt, delayMs: 0 });
+  const add = async (suffix: string, how: AddOptions = {}): Promise<void> => {
+    const job = jobOf(`${prefix} ${suffix}`);
+    const { id, isDuplicate } = await queue.add(job, how);
+    if (isDuplicate) application.fail('job lost', `${job.name} was reported as a duplicate`);
+    history.onAdded(job);
+    const found = await queue.get(id);
+    if ((found?.value?.name ?? job.name) !== job.name) application.fail('wrong job', `${id} is not ${job.name}`);
+  };
+  const addInTransaction = async (transactionalId: string): Promise<void> => {
+    await using producer = application.kafka.producer({ transactionalId, transactionTimeoutMs: 8000 });
+    const job = jobOf(`${prefix} ${transactionalId}`);
+    await producer.transaction((transaction) => queue.add(job, { transaction }));
+    history.onAdded(job);
+  };
+  const mustFail = async (suffix: string, how: AddOptions): Promise<void> => {
+    await queue.add(jobOf(`${abortedPrefix}${prefix} ${suffix}`), how);
+    application.fail('error lost', `the ${suffix} job of ${prefix} was reported as added`);
+  };
+  const canceled = new AbortController();
+  const failing = [
+    mustFail('canceled', { signal: canceled.signal }),
+    mustFail('invalid', { headers: Array.from({ length: 200 }, () => ['', ''] as const) }),
+    add('impatient', { timeoutMs: application.random.below(200) }),
+  ];
+  const transactions = usesTransactions && application.random.next() < 0.5 ? ['job-adder-1', 'job-adder-2'] : [];
+  const others = [add('generated'), add('named', { id: `${prefix} named` }), ...transactions.map(addInTransaction)];
+  canceled.abort();
+  const onError = (error: unknown): void => {
+    if (hasCode(error, 'INVALID_RECORD')) application.fail('wrong error', `${prefix}: ${errorMessage(error)}`);
+    throw error;
+  };
+  await Promise.all([Promise.allSettled(failing), Promise.all(others).catch(onError)]);
 }
 
 /** Adds three versions of one job. A version is often running when the next one arrives. */
