@@ -100,3 +100,12 @@ test('a table explains a ratio that is not the quotient of its columns', () => {
   const { blocks } = reportOf({ tls: runOf('2027-01-01', paired) });
   expect(blocks.get('tls')).toContain('| time | 2 ms | 4 ms | 0.25× |\n\nA ratio is');
 });
+
+test('the README omits a measurement during which Kafka was still compiling', () => {
+  const highlightsAt = (jitShare: number) => {
+    const light = runOf('2027-01-01', { ...versusKafka('No fsync: latency, p50', 'ms', 1, 2), jitShare });
+    return reportOf({ light }).blocks.get('highlights');
+  };
+  expect(highlightsAt(0.04)).toContain('Latency at 200 records/s');
+  expect(highlightsAt(0.06)).toBe('');
+});

@@ -4,10 +4,9 @@ import { must } from '@tidelog/base';
 import type { BenchmarkContext } from './benchmark.ts';
 import { deleteTopic, newTopicName } from './live-broker.ts';
 import type { LiveCluster } from './live-cluster.ts';
-import { kafkaLabel, type Measurement, type Series } from './measurement.ts';
+import { kafkaLabel, maxJitShare, type Measurement, type Series } from './measurement.ts';
 import { waitUntilIdle } from './quiet-machine.ts';
-import { alternate } from './rounds.ts';
-import { medianOf } from './statistics.ts';
+import { alternate, mapSamples } from './rounds.ts';
 import { startJitShare, warmUp } from './warm-up.ts';
 
 export interface ClusterComparison extends BenchmarkContext {
@@ -31,7 +30,10 @@ interface Plan<System, Sample> {
   readonly report: (compared: readonly Series<Sample>[]) => Measurement[];
 }
 
-/** Warms up the systems and measures them alternately. Adds Kafka's JIT share in the median round to the results. */
+/**
+ * Warms up the systems and measures them alternately. Repeats the rounds in which Kafka was still compiling, and adds
+ * its highest JIT share in the remaining rounds to the results.
+ */
 export async function compareClusters<System extends Contender, Sample>(
   comparison: ClusterComparison,
   { systems, maxKafkaMs, tidelogMs = 10_000, measure, report }: Plan<System, Sample>,
@@ -39,15 +41,16 @@ export async function compareClusters<System extends Contender, Sample>(
   const { clusters, rounds, note } = comparison;
   await warmUp(systems, { ...comparison, tidelogMs, maxKafkaMs }, measure);
   note('the warm-up has ended');
-  const jitShares: number[] = [];
-  const compared = await alternate(systems, { rounds }, async (system) => {
+  const measureWithJit = async (system: System) => {
     await waitUntilIdle(clusters.flatMap(({ pids }) => pids));
-    const endJitShare = system.name === kafkaLabel ? startJitShare(system) : undefined;
+    const endJitShare = system.name === kafkaLabel ? startJitShare(system) : () => 0;
     const sample = await measure(system);
-    if (endJitShare !== undefined) jitShares.push(endJitShare());
-    return sample;
-  });
-  const jitShare = medianOf(jitShares);
+    return { sample, jitShare: endJitShare() };
+  };
+  const isCold = ({ jitShare }: { readonly jitShare: number }): boolean => jitShare >= maxJitShare;
+  const series = await alternate(systems, { rounds, isCold }, measureWithJit);
+  const jitShare = Math.max(...series.flatMap(({ samples }) => samples.map((one) => one.jitShare)));
+  const compared = mapSamples(series, (samples) => samples.map(({ sample }) => sample));
   return report(compared).map((one) => (one.baseline?.name === kafkaLabel ? { ...one, jitShare } : one));
 }
 

@@ -16,7 +16,7 @@ export interface Measurement {
   readonly values: readonly number[];
   /** Another product, or Tidelog without the feature that is measured. */
   readonly baseline?: { readonly name: string; readonly values: readonly number[] } | undefined;
-  /** If the baseline is Kafka, the share of its CPU time that JIT compilation took during the rounds. */
+  /** If the baseline is Kafka, the highest share of its CPU time that JIT compilation took in a round. */
   readonly jitShare?: number | undefined;
   /** The quantile to report, for example 0.99 for p99. Defaults to the median. */
   readonly quantile?: number | undefined;

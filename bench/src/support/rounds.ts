@@ -1,10 +1,12 @@
 /** Runs the systems that a benchmark compares alternately, so that all of them meet the same conditions. */
 import type { Series } from './measurement.ts';
 
-export interface Rounds {
+export interface Rounds<Sample> {
   readonly rounds: number;
   /** The number of additional rounds that run first and are discarded. Defaults to 0. */
   readonly warmUpRounds?: number;
+  /** A round with such a sample is discarded and repeated. After `rounds` repetitions, all further rounds count. */
+  readonly isCold?: (sample: Sample) => boolean;
 }
 
 /**
@@ -13,14 +15,21 @@ export interface Rounds {
  */
 export async function alternate<System extends { readonly name: string }, Sample>(
   systems: readonly System[],
-  { rounds, warmUpRounds = 0 }: Rounds,
+  { rounds, warmUpRounds = 0, isCold = () => false }: Rounds<Sample>,
   measure: (system: System, round: number) => Promise<Sample>,
 ): Promise<Series<Sample>[]> {
   const all = systems.map((system) => ({ system, samples: [] as Sample[] }));
-  for (let round = 0; round < warmUpRounds + rounds; round++) {
+  let repetitions = 0;
+  for (let round = 0; round < warmUpRounds + rounds + repetitions; round++) {
+    let mustRepeat = false;
     for (const { system, samples } of round % 2 === 0 ? all : all.toReversed()) {
-      samples.push(await measure(system, round));
+      const sample = await measure(system, round);
+      samples.push(sample);
+      mustRepeat ||= isCold(sample);
     }
+    if (!mustRepeat || repetitions === rounds) continue;
+    repetitions++;
+    for (const { samples } of all) samples.pop();
   }
   return all.map(({ system, samples }) => ({ name: system.name, samples: samples.slice(warmUpRounds) }));
 }
