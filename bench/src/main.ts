@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFlags, repositoryRoot } from '@tidelog/harness';
 import { balancer } from './benchmarks/balancer.ts';
+import { callers } from './benchmarks/callers.ts';
 import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
 import { clusterSize } from './benchmarks/cluster-size.ts';
@@ -30,6 +31,7 @@ const standalone = [
   startup,
   memory,
   network,
+  callers,
   testKit,
   clients,
   queues,

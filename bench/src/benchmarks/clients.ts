@@ -16,7 +16,8 @@ const produceMs = 1500;
 const consumedRecords = 300_000;
 /** The cost per record must be the same for these counts. Each batch has one record, as with keyed live traffic. */
 const partitionCounts = [20, 1000];
-const unbatchedRecords = 100_000;
+/** With fewer records, the start of 1,000 partitions dominates, and the rounds vary by a factor of two or more. */
+const unbatchedRecords = 1_000_000;
 
 type Job = Omit<ProduceJob, 'client'> | Omit<ConsumeJob, 'client'>;
 

@@ -7,12 +7,11 @@ import { Kafka } from '@tidelog/client';
 import { must } from '@tidelog/base';
 import { findTool } from '@tidelog/harness';
 import type { BacklogJob } from '../programs/backlog-produce.ts';
-import type { Links } from '../programs/router.ts';
 import type { Benchmark } from '../support/benchmark.ts';
 import { deleteQuickly, products } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { compareClusters, createSharedTopic, type ClusterComparison } from '../support/cluster-comparison.ts';
-import { EmulatedNetwork, missingNetworkSupport } from '../support/emulated-network.ts';
+import { EmulatedNetwork, missingNetworkSupport, zones } from '../support/emulated-network.ts';
 import { LiveCluster } from '../support/live-cluster.ts';
 import { compare, type Measurement } from '../support/measurement.ts';
 import { alternate } from '../support/rounds.ts';
@@ -27,8 +26,6 @@ interface NetworkComparison extends ClusterComparison {
   readonly generator: TrafficGenerator;
 }
 
-/** The links of a cluster that spans availability zones. */
-const zones: Links = { clients: { roundTripMs: 0 }, brokers: { roundTripMs: 2 } };
 /** With -1, Linux sizes Kafka's socket buffers as it does Tidelog's. Kafka's defaults would limit the TCP window. */
 const settings = {
   ...deleteQuickly,

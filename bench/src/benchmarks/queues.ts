@@ -2,11 +2,6 @@
  * Measures job queues with 100-byte jobs and custom IDs on one server without replication. The baseline is BullMQ on
  * Redis with an append-only file.
  */
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { freePorts } from '@tidelog/testing';
 import type { QueueTask } from '../programs/queue-client.ts';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
 import { tidelog } from '../support/broker-process.ts';
@@ -14,15 +9,9 @@ import { ChildProgram } from '../support/child-program.ts';
 import { startBroker } from '../support/live-broker.ts';
 import { compare, type Measurement } from '../support/measurement.ts';
 import { residentBytes } from '../support/process-stats.ts';
+import { startRedis, type QueueSystem } from '../support/queue-system.ts';
 import { alternate, mapSamples } from '../support/rounds.ts';
 import { rateAndCpu, startWork, type Work } from '../support/work.ts';
-
-/** A server and the client process that uses it. */
-interface System {
-  readonly name: string;
-  readonly serverPid: number;
-  readonly client: ChildProgram;
-}
 
 const loads = [
   { concurrency: 100, jobs: 20_000 },
@@ -31,7 +20,7 @@ const loads = [
 
 let queueCount = 0;
 const newQueue = (): string => `queue-${queueCount++}`;
-const run = <Result = number>({ client }: System, task: QueueTask): Promise<Result> => client.run<Result>(task);
+const run = <Result = number>({ client }: QueueSystem, task: QueueTask): Promise<Result> => client.run<Result>(task);
 const perJob = { counts: 'jobs', cpuOf: 'server and client' } as const;
 
 export const queues: Benchmark = {
@@ -49,32 +38,17 @@ export const queues: Benchmark = {
   },
 };
 
-async function startQueueBroker(stack: AsyncDisposableStack): Promise<System> {
+async function startQueueBroker(stack: AsyncDisposableStack): Promise<QueueSystem> {
   const broker = stack.use(await startBroker(tidelog));
   const client = stack.use(new ChildProgram('queue-client.ts', ['tidelog', broker.process.bootstrap]));
   return { name: broker.name, serverPid: broker.pid, client };
 }
 
-async function startRedis(stack: AsyncDisposableStack, { skip }: BenchmarkContext): Promise<System | undefined> {
-  if (spawnSync('redis-server', ['--version']).status !== 0) {
-    skip('the comparison with BullMQ: redis-server is not installed');
-    return undefined;
-  }
-  const directory = mkdtempSync(join(tmpdir(), 'redis-'));
-  const port = String((await freePorts(1))[0]);
-  const flags = ['--bind', '127.0.0.1', '--port', port, '--dir', directory, '--appendonly', 'yes', '--save', ''];
-  const redis = spawn('redis-server', flags, { stdio: ['ignore', 'pipe', 'inherit'] });
-  stack.defer(() => void redis.kill('SIGKILL'));
-  await new Promise<void>((resolve, reject) => {
-    redis.stdout.on('data', (text) => String(text).includes('Ready to accept connections') && resolve());
-    redis.once('exit', () => reject(new Error('redis-server exited')));
-  });
-  const client = stack.use(new ChildProgram('queue-client.ts', ['bullmq', port]));
-  return { name: 'BullMQ', serverPid: redis.pid ?? 0, client };
-}
-
 /** The first round on Tidelog runs unoptimized code, so the largest value is reported. */
-async function latencies(systems: readonly System[], { rounds, scaled }: BenchmarkContext): Promise<Measurement[]> {
+async function latencies(
+  systems: readonly QueueSystem[],
+  { rounds, scaled }: BenchmarkContext,
+): Promise<Measurement[]> {
   const first = await alternate(systems, { rounds }, (system) => run(system, { kind: 'first', queue: newQueue() }));
   const delayed = await alternate(systems, { rounds: 1 }, (system) =>
     run<number[]>(system, { kind: 'delay', queue: newQueue(), jobs: scaled(300) }),
@@ -92,7 +66,7 @@ async function latencies(systems: readonly System[], { rounds, scaled }: Benchma
 
 /** Adds each job with its own call, and then runs all of them. */
 async function addAndRun(
-  systems: readonly System[],
+  systems: readonly QueueSystem[],
   load: (typeof loads)[number],
   { rounds, scaled, note }: BenchmarkContext,
 ): Promise<Measurement[]> {

@@ -21,6 +21,9 @@ const deviceOf = (host: number): string => `tidelog-bench${host}`;
 /** The size of the IP and TCP headers, with timestamps. */
 const headerBytes = 52;
 
+/** The links of a cluster that spans availability zones. */
+export const zones: Links = { clients: { roundTripMs: 0 }, brokers: { roundTripMs: 2 } };
+
 /** Returns the reason why this machine cannot emulate a network, or undefined if it can. */
 export function missingNetworkSupport(): string | undefined {
   const { status, stderr, error } = spawnSync('unshare', ['--net', 'ip', 'tuntap', 'add', 'mode', 'tun']);

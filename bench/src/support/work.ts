@@ -32,6 +32,8 @@ export function totalWork(works: readonly Work[]): Work {
 const units = {
   records: { rate: 'records/s', rateFactor: 1, cpu: 'µs/record', cpuFactor: 1e6 },
   jobs: { rate: 'jobs/s', rateFactor: 1, cpu: 'µs/job', cpuFactor: 1e6 },
+  transactions: { rate: 'transactions/s', rateFactor: 1, cpu: 'µs/transaction', cpuFactor: 1e6 },
+  commits: { rate: 'commits/s', rateFactor: 1, cpu: 'µs/commit', cpuFactor: 1e6 },
   bytes: { rate: 'MiB/s', rateFactor: 2 ** -20, cpu: 's/GiB', cpuFactor: 2 ** 30 },
 };
 
