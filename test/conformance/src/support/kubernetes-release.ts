@@ -115,8 +115,8 @@ export class KubernetesRelease implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // The release can have resources outside its namespace.
-    await this.shell(`helm uninstall tidelog -n streaming --ignore-not-found --cascade foreground --wait
+    // The release can have resources outside its namespace. Helm's default wait can fail while they are terminating.
+    await this.shell(`helm uninstall tidelog -n streaming --ignore-not-found --cascade foreground --wait=legacy
       kubectl delete namespace streaming --ignore-not-found --wait=false`);
     rmSync(this.directory, { recursive: true });
   }
