@@ -23,6 +23,7 @@ export async function buildConsole(to: string): Promise<void> {
     splitting: true,
     minify: true,
     format: 'esm',
+    conditions: ['source', 'module'],
     jsx: 'automatic',
     jsxImportSource: 'preact',
     // Run React libraries on Preact. packages/console/tsconfig.json has the same aliases.

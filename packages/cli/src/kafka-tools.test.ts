@@ -51,7 +51,7 @@ test.each([
   ],
   [
     'kafka-configs --alter --entity-type brokers --entity-name 1',
-    'configs alter --entity-type brokers --entity-name 1',
+    'configs alter --entity-type brokers --entity-name 1 --yes',
   ],
   ['topics list', 'topics list'],
 ])('%s is translated to tidelog %s', (given, done) => {

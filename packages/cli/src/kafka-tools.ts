@@ -59,7 +59,13 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-acls': { command: 'acls', subcommands: { '--list': 'list', '--add': 'create', '--remove': 'delete' } },
   'kafka-broker-api-versions': { command: 'api-versions' },
   'kafka-cluster': { command: 'cluster', subcommands: { 'cluster-id': 'id', unregister: 'unregister' } },
-  'kafka-configs': { command: 'configs', subcommands: options('describe', 'alter'), redirect: clientConfigArguments },
+  'kafka-configs': {
+    command: 'configs',
+    subcommands: options('describe', 'alter'),
+    redirect: clientConfigArguments,
+    // Kafka's tool never prompts.
+    options: (args) => (args.includes('--alter') ? [...args, '--yes'] : args),
+  },
   'kafka-consumer-groups': { command: 'groups', subcommands: groupActions },
   'kafka-console-consumer': { command: 'consume', options: consumeArguments },
   'kafka-console-producer': { command: 'produce', options: (args) => args.map((one) => olderNames[one] ?? one) },

@@ -1,6 +1,9 @@
 /** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
 import { readFileSync } from 'node:fs';
 import { settle, type ConfigResource, type ConfigSource, type Kafka, type ResourceConfig } from '@tidelog/client';
+import { bytesText } from '@tidelog/base';
+import { withoutUnit } from '@tidelog/base/units';
+import { allVisible, readLossWarnings, type ConfigChange } from '@tidelog/operations';
 import { DescribeCluster, ListConfigResources } from '@tidelog/protocol';
 import type { Command } from 'commander';
 import { noRetry, supportsApi, upgradeRequired } from '../support/admin.ts';
@@ -12,10 +15,10 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
+import { confirm, isInteractive } from '../support/confirmation.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { warnAboutIneffective } from '../support/ineffective-configs.ts';
 import { printDone, printFailures, printJson, printTable } from '../support/output.ts';
-import { withoutUnit } from '../support/units.ts';
 
 interface EntityFlags extends CommonFlags {
   readonly entityType?: string;
@@ -31,6 +34,7 @@ interface AlterFlags extends EntityFlags {
   readonly addConfig: string[];
   readonly addConfigFile?: string;
   readonly deleteConfig: string[];
+  readonly yes?: boolean;
 }
 
 const resourcesByType: Readonly<Record<string, (name: string) => ConfigResource>> = {
@@ -67,6 +71,7 @@ export function addConfigs(program: Command): void {
     .option('--add-config <key=value,...>', 'settings to add or update (repeatable)', collect, [])
     .option('--add-config-file <file>', 'properties file with settings to add or update')
     .option('--delete-config <key,...>', 'settings to reset to their defaults (repeatable)', collect, [])
+    .option('-y, --yes', 'do not prompt if the change can delete existing records')
     .addHelpText(
       'after',
       '\nExample:\n  tidelog configs alter orders --add-config retention.ms=7d,retention.bytes=10GiB',
@@ -197,9 +202,24 @@ async function alter(kafka: Kafka, flags: AlterFlags): Promise<void> {
     throw new Error('nothing to change: specify --add-config, --add-config-file or --delete-config');
   const resource = resourceOf(flags);
   if (deleted.length > 0) await checkKeysExist(kafka, resource, deleted);
-  await kafka.admin.alterConfig(resource, uniqueKeys(changes), { viaAnyBroker: true, ...noRetry });
-  await warnAboutIneffective(resource, uniqueKeys(changes));
+  const configs = uniqueKeys(changes);
+  if ('topic' in resource || 'broker' in resource) await confirmLoss(kafka, { resource, configs }, flags);
+  await kafka.admin.alterConfig(resource, configs, alterOptions);
+  await warnAboutIneffective(resource, configs);
   printDone('Configuration updated.', flags);
+}
+
+const alterOptions = { viaAnyBroker: true, ...noRetry };
+
+/** Warns if the change can delete existing records. On a terminal, it then throws unless the user confirms. */
+async function confirmLoss(kafka: Kafka, change: ConfigChange, { yes }: AlterFlags): Promise<void> {
+  const warnings = await readLossWarnings(kafka, change, { visibility: allVisible, bytesText });
+  if (warnings.length === 0) return;
+  // A change that the cluster rejects deletes nothing.
+  await kafka.admin.alterConfig(change.resource, change.configs, { ...alterOptions, validateOnly: true });
+  for (const warning of warnings) console.error(`warning: ${warning}`);
+  if (yes === true || !isInteractive()) return;
+  if (!(await confirm('Apply the change?'))) throw new Error('canceled: the configuration is unchanged');
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   type StartPosition,
 } from '@tidelog/client';
 import { escapeForTerminals } from '@tidelog/base';
+import { durationMs } from '@tidelog/base/units';
 import { partitionsOfTopic } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import { RecordDecoder, withDecodingOptions, type DecodedMessage, type RecordSchemaFlags } from '../schemas/records.ts';
@@ -18,7 +19,7 @@ import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
-import { durationMs, milliseconds } from '../support/units.ts';
+import { milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
 interface ConsumeFlags extends RecordSchemaFlags {

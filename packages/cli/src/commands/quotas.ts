@@ -1,9 +1,9 @@
 /** `tidelog quotas`: manages the quotas of users, client IDs and IP addresses, like kafka-configs. */
 import type { EntityQuotas, QuotaEntity, QuotaFilter, QuotaKey } from '@tidelog/client';
+import { withoutUnit } from '@tidelog/base/units';
 import type { Command } from 'commander';
 import { collect, keyValues, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
-import { withoutUnit } from '../support/units.ts';
 
 interface EntityFlags extends CommonFlags {
   readonly user?: string | true;

@@ -1,11 +1,11 @@
 /** Runs `tidelog remote promote` and `tidelog topics restore`, which the active controller carries out. */
 import { routeTo, settle, throwIfError, type Kafka } from '@tidelog/client';
 import { counted, MultilineError, toError } from '@tidelog/base';
+import { withoutUnit } from '@tidelog/base/units';
 import { ErrorCode, PromoteCluster, RestoreTopic, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import { timeText, type CheckpointFlags } from '../support/checkpoint-options.ts';
 import { keyValues, withClient, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
-import { withoutUnit } from '../support/units.ts';
 
 export interface PromoteFlags extends CommonFlags {
   readonly force?: boolean;

@@ -1,7 +1,7 @@
 /** The options with which `restore`, `topics restore` and `remote verify` choose a checkpoint of the backup. */
+import { durationMs } from '@tidelog/base/units';
 import { InvalidArgumentError, type Command } from 'commander';
 import { parseDate } from './dates.ts';
-import { durationMs } from './units.ts';
 
 const maxClockSkewMs = 60_000;
 

@@ -105,6 +105,12 @@ const table: readonly Route[] = [
     body: { 'background.threads': '10' },
     needs: ['ALTER_CONFIGS', 'CLUSTER'],
   },
+  {
+    route: 'POST /brokers/:broker/configs/preview',
+    url: '/brokers/1/configs/preview',
+    body: { 'log.retention.ms': '1' },
+    needs: ['ALTER_CONFIGS', 'CLUSTER'],
+  },
   { route: 'GET /topics', url: '/topics', needs: ['DESCRIBE', 'TOPIC'], isList: true },
   { route: 'GET /groups', url: '/groups', needs: ['DESCRIBE', 'GROUP'], isList: true },
   { route: 'GET /subjects/:subject', url: '/subjects/orders-value', needs: ['DESCRIBE', 'TOPIC'] },
@@ -153,6 +159,12 @@ const table: readonly Route[] = [
     url: '/topics/orders/configs',
     method: 'PATCH',
     body: { 'retention.ms': '1000000' },
+    needs: ['ALTER_CONFIGS', 'TOPIC'],
+  },
+  {
+    route: 'POST /topics/:topic/configs/preview',
+    url: '/topics/orders/configs/preview',
+    body: { 'retention.ms': '1' },
     needs: ['ALTER_CONFIGS', 'TOPIC'],
   },
   { route: 'GET /topics/:topic/records', url: '/topics/orders/records', needs: ['READ', 'TOPIC'] },
@@ -290,6 +302,22 @@ test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, stat
   // Skip the literal ACL for the cases that expect 404. They use another resource name, which only the prefixed ACL
   // matches.
   if (status !== 404) expect(await send(['ALLOW', 'LITERAL', needs])).toEqual([status, seen]);
+});
+
+test("the preview of a broker's retention names only the topics that the principal may describe", async () => {
+  await kafka.admin.createTopics({ ordeals: {} });
+  await kafka.producer().send('ordeals', { value: 'x' });
+  const { app, grant } = await start('User:alice', []);
+  const previewWith = async (...grants: Grants): Promise<string> => {
+    grant([['ALLOW', 'LITERAL', ['ALTER_CONFIGS', 'CLUSTER']], ...grants]);
+    const payload = { 'log.retention.bytes': '0' };
+    return (await app.inject({ method: 'POST', url: '/brokers/1/configs/preview', payload })).body;
+  };
+  expect(await previewWith(['ALLOW', 'PREFIXED', ['DESCRIBE', 'TOPIC']])).toContain('topic ordeals');
+  expect(JSON.parse(await previewWith())).toEqual({
+    warnings: ['The change can delete records of topics that you may not describe.'],
+  });
+  await app.close();
 });
 
 test('the subjects of an external registry are listed only with DESCRIBE on their topic', async () => {

@@ -1,6 +1,8 @@
 /** Builds the view of a topic's or broker's configuration: each value, its source, and the value that it overrides. */
-import type { Admin, ConfigEntry, ConfigSource } from '@tidelog/client';
-import type { ConfigView } from '@tidelog/operations/views';
+import type { Admin, ConfigEntry, ConfigSource, Kafka } from '@tidelog/client';
+import { inheritedValue, readLossWarnings, type ConfigChange, type Visibility } from '@tidelog/operations';
+import type { ConfigPreview, ConfigView } from '@tidelog/operations/views';
+import { bytesText } from '../core/format.ts';
 
 const sources: Partial<Record<ConfigSource, ConfigView['source']>> = {
   DYNAMIC_BROKER_CONFIG: 'broker',
@@ -19,17 +21,16 @@ export async function readConfigs(
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Converts an inherited value to milliseconds. For example, `retention.ms` may inherit from `log.retention.hours`. */
-function inMillis({ name, value }: ConfigEntry['synonyms'][number]): string | null {
-  const unit = name.endsWith('.hours') ? 3_600_000 : name.endsWith('.minutes') ? 60_000 : undefined;
-  return unit === undefined || !(Number(value) >= 0) ? value : String(Number(value) * unit);
+/** Validates a change without applying it, and returns the existing records that it can delete. */
+export async function previewConfigs(kafka: Kafka, change: ConfigChange, viewer: Visibility): Promise<ConfigPreview> {
+  await kafka.admin.alterConfig(change.resource, change.configs, { validateOnly: true });
+  return { warnings: await readLossWarnings(kafka, change, { visibility: viewer, bytesText }) };
 }
 
 function viewOf(name: string, entry: ConfigEntry, ownSource: ConfigSource): ConfigView {
-  const { value, type, isSensitive, isReadOnly, synonyms, documentation } = entry;
+  const { value, type, isSensitive, isReadOnly, documentation } = entry;
   const isOwn = entry.source === ownSource;
-  const next = isOwn ? synonyms.find(({ source }) => source !== ownSource) : undefined;
-  const inherited = isOwn ? (next === undefined ? null : inMillis(next)) : value;
+  const inherited = isOwn ? inheritedValue(entry, ownSource) : value;
   const source = isOwn ? 'here' : (sources[entry.source] ?? 'default');
   return { name, value, type, source, inherited, isReadOnly, isSensitive, documentation: documentation ?? '' };
 }

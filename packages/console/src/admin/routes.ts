@@ -4,6 +4,7 @@ import { readDirectories } from '@tidelog/operations';
 import {
   ClusterView,
   ConfigChanges,
+  ConfigPreview,
   ConfigView,
   Finding,
   LogDirectory,
@@ -25,7 +26,7 @@ import { addBalancerRoutes } from './balancer-routes.ts';
 import { BrokerEvents } from './broker-events.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
-import { readConfigs } from './configs.ts';
+import { previewConfigs, readConfigs } from './configs.ts';
 import { addGroupRoutes } from './group-routes.ts';
 import { sendProblem } from './replies.ts';
 import { addQueueRoutes } from './queue-routes.ts';
@@ -34,7 +35,7 @@ import { addRecordRoutes } from './record-routes.ts';
 import { describe, type AdminContext } from './route.ts';
 import { addSchemaRoutes } from './schema-routes.ts';
 import { addSecurityRoutes } from './security-routes.ts';
-import { addTopicRoutes } from './topic-routes.ts';
+import { addTopicConfigRoutes, addTopicRoutes } from './topic-routes.ts';
 import { Traffic } from './traffic.ts';
 import { addTransactionRoutes } from './transaction-routes.ts';
 import { Viewer } from './viewer.ts';
@@ -93,6 +94,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addClusterRoutes(app, context);
   addBrokerConfigRoutes(app, context);
   addTopicRoutes(app, context);
+  addTopicConfigRoutes(app, context);
   addRecordRoutes(app, context);
   addSchemaRoutes(app, context);
   addGroupRoutes(app, context);
@@ -151,7 +153,8 @@ function addClusterRoutes(app: FastifyInstance, context: AdminContext): void {
   );
 }
 
-function addBrokerConfigRoutes(app: FastifyInstance, { kafka: { admin } }: AdminContext): void {
+function addBrokerConfigRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
+  const { admin } = kafka;
   const configs = Type.Array(ConfigView);
   app.get<{ Params: { broker: string } }>(
     '/brokers/:broker/configs',
@@ -174,6 +177,20 @@ function addBrokerConfigRoutes(app: FastifyInstance, { kafka: { admin } }: Admin
       const broker = brokerId(params.broker);
       await admin.alterConfig({ broker }, body);
       return await readConfigs(admin, { broker });
+    },
+  );
+  app.post<{ Params: { broker: string }; Body: ConfigChanges }>(
+    '/brokers/:broker/configs/preview',
+    describe({
+      summary: "Validate a change of a broker's configuration, and estimate the records that it can delete",
+      needs: 'ALTER_CONFIGS CLUSTER',
+      audit: 'never',
+      body: ConfigChanges,
+      response: ConfigPreview,
+    }),
+    (request) => {
+      const resource = { broker: brokerId(request.params.broker) };
+      return previewConfigs(kafka, { resource, configs: request.body }, viewerOf(request));
     },
   );
 }

@@ -2,6 +2,7 @@
 import { readTopic, readTopics, fetchTopic } from '@tidelog/operations';
 import {
   ConfigChanges,
+  ConfigPreview,
   ConfigView,
   NewTopic,
   PartitionCount,
@@ -10,7 +11,7 @@ import {
 } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
-import { readConfigs } from './configs.ts';
+import { previewConfigs, readConfigs } from './configs.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 interface OfTopic {
@@ -18,7 +19,7 @@ interface OfTopic {
 }
 
 export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }: AdminContext): void {
-  const { cluster, admin } = kafka;
+  const { admin } = kafka;
   app.get(
     '/topics',
     describe({ summary: 'List topics', needs: 'nothing', response: Type.Array(TopicSummary) }),
@@ -54,6 +55,10 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }:
       return await readTopic(kafka, params.topic, state.remoteLogsOf);
     },
   );
+}
+
+export function addTopicConfigRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
+  const { cluster, admin } = kafka;
   const configs = Type.Array(ConfigView);
   app.get<OfTopic>(
     '/topics/:topic/configs',
@@ -73,5 +78,16 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }:
       await admin.alterConfig(params, body);
       return await readConfigs(admin, params);
     },
+  );
+  app.post<OfTopic & { Body: ConfigChanges }>(
+    '/topics/:topic/configs/preview',
+    describe({
+      summary: "Validate a change of a topic's configuration, and estimate the records that it can delete",
+      needs: 'ALTER_CONFIGS TOPIC',
+      audit: 'never',
+      body: ConfigChanges,
+      response: ConfigPreview,
+    }),
+    (request) => previewConfigs(kafka, { resource: request.params, configs: request.body }, viewerOf(request)),
   );
 }

@@ -1,5 +1,6 @@
 /** Describes a configuration value in readable units, such as `7 days` for `retention.ms=604800000`. */
-import { bytesText, durationText } from './format.ts';
+import { exactDurationText, isSizeKey, unitMsOf, withoutUnit } from '@tidelog/base/units';
+import { bytesText, countOf, durationText } from './format.ts';
 
 /** Java's `Long.MAX_VALUE`, which Kafka uses to mean "no limit". */
 const longMax = '9223372036854775807';
@@ -7,7 +8,33 @@ const longMax = '9223372036854775807';
 export function settingText(name: string, value: string | null): string | undefined {
   if (value === longMax || (value === '-1' && /retention|\.(ms|bytes)$/.test(name))) return 'no limit';
   const number = Number(value);
-  if (value === null || value === '' || !(number >= 1000)) return undefined;
-  if (name.endsWith('.ms')) return durationText(number);
+  if (value === null || value === '' || !(number > 0)) return undefined;
+  if (name.endsWith('.ms')) return number < 1000 ? `${number} ms` : durationText(number);
   return name.endsWith('.bytes') ? bytesText(number) : undefined;
+}
+
+/** The value to save for the text in a field, or undefined if the text is invalid, and an explanation of either. */
+export interface TypedSetting {
+  readonly value: string | undefined;
+  readonly meaning: string;
+}
+
+export function typedSetting(name: string, text: string): TypedSetting {
+  try {
+    const value = withoutUnit(name, text);
+    return { value, meaning: exactText(name, value.trim()) };
+  } catch (error) {
+    return { value: undefined, meaning: (error as Error).message.replace(/^i/, 'I') };
+  }
+}
+
+function exactText(name: string, value: string): string {
+  const unitMs = unitMsOf(name);
+  if (unitMs === undefined && !isSizeKey(name)) return '';
+  if (settingText(name, value) === 'no limit') return 'No limit';
+  if (!/^\+?\d+$/.test(value))
+    return `Accepts a unit, as in ${unitMs === undefined ? '500MB or 10GiB' : '30m, 12h or 7d'}`;
+  const number = Number(value);
+  if (unitMs !== undefined) return exactDurationText(number * unitMs);
+  return number < 1000 ? countOf(number, 'byte') : `${bytesText(number)} (${countOf(number, 'byte')})`;
 }

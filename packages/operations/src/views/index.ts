@@ -25,6 +25,7 @@ export { QueueLimitsView, QueueSummary, RetentionView, type QueueStatus } from '
 export { count, oneOf, orNull, textOrNull, time, type Shape } from './shape.ts';
 export {
   ConfigChanges,
+  ConfigPreview,
   ConfigView,
   NewTopic,
   PartitionCount,

@@ -73,3 +73,8 @@ export const ConfigChanges = Type.Record(Type.String(), textOrNull(), {
   description: 'The new values by configuration key. Null removes the override',
 });
 export type ConfigChanges = Shape<typeof ConfigChanges>;
+
+export const ConfigPreview = Type.Object({
+  warnings: Type.Array(Type.String(), { description: 'The existing records that the change can delete' }),
+});
+export type ConfigPreview = Shape<typeof ConfigPreview>;

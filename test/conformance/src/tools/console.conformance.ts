@@ -117,7 +117,7 @@ describe('web console', requireTools('chromium'), () => {
     await press('Enter');
     await page.getByRole('button', { name: /^retention.ms/ }).focus();
     await press('Enter');
-    await page.getByRole('textbox', { name: 'retention.ms' }).fill('3600000');
+    await page.getByRole('textbox', { name: 'retention.ms' }).fill('30d');
     await press('Enter');
     await page.getByText('1 overridden').waitFor();
     await page.getByRole('button', { name: 'Delete topic' }).focus();

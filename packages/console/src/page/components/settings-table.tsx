@@ -1,14 +1,15 @@
 /** Lists configuration keys with their documentation, overrides first. Each key can be edited inline. */
-import type { ConfigChanges, ConfigView } from '@tidelog/operations/views';
+import type { ConfigChanges, ConfigPreview, ConfigView } from '@tidelog/operations/views';
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { settingText } from '../../core/setting-text.ts';
+import { settingText, typedSetting } from '../../core/setting-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Command, CommandFooter } from './command.tsx';
 import { Loaded } from './loaded.tsx';
+import { Modal } from './modal.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
 interface SettingsProps {
@@ -122,54 +123,119 @@ function Setting({ setting, path, option, isOpen, toggle }: SettingProps): JSX.E
 }
 
 function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { setting: ConfigView; onDone: () => void }) {
-  const { name, value, inherited, source, type, isReadOnly, isSensitive } = setting;
+  const { name, value, inherited, source, isReadOnly, isSensitive } = setting;
   const [text, setText] = useState(value ?? '');
   const change = useAction(
     (changes: ConfigChanges) => fetchJson<ConfigView[]>(path, { method: 'PATCH', body: changes }),
     onDone,
   );
+  const preview = useAction(
+    async (changes: ConfigChanges) => {
+      const { warnings } = await fetchJson<ConfigPreview>(`${path}/preview`, { method: 'POST', body: changes });
+      return { changes, warnings };
+    },
+    ({ changes, warnings }) => {
+      if (warnings.length === 0) change.run(changes);
+    },
+  );
+  const typed = typedSetting(name, text);
+  const isBusy = preview.isRunning || change.isRunning;
+  const problem = preview.problem ?? change.problem;
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    change.run({ [name]: text });
+    if (typed.value !== undefined) preview.run({ [name]: typed.value });
+  };
+  const confirm = (changes: ConfigChanges): void => {
+    preview.reset();
+    change.run(changes);
   };
   if (isReadOnly) {
     return <p class="change quiet">This key is read-only. Set it in server.properties and restart the broker.</p>;
   }
-  const field = { 'aria-label': name, value: text, class: 'mono', autofocus: true } as const;
-  // Pass the attribute as an untyped object, because Preact's typings reject a `type` attribute that is a union of
-  // several input types.
-  const kind: object = { type: isSensitive ? 'password' : 'text' };
   return (
     <form class="change" onSubmit={submit}>
       <div class="fields">
-        {type === 'boolean' ? (
-          <select {...field} onChange={({ currentTarget }) => setText(currentTarget.value)}>
-            <option>true</option>
-            <option>false</option>
-          </select>
-        ) : (
-          <input
-            {...field}
-            {...kind}
-            autocomplete="off"
-            spellcheck={false}
-            onInput={({ currentTarget }) => setText(currentTarget.value)}
-          />
-        )}
-        <button class="primary" disabled={change.isRunning || text === value}>
+        <ValueField setting={setting} text={text} onChange={setText} />
+        <button class="primary" disabled={isBusy || typed.value === undefined || typed.value === value}>
           Save
         </button>
         {source === 'here' && (
-          <button type="button" onClick={() => change.run({ [name]: null })} disabled={change.isRunning}>
-            Reset to {inherited === null || inherited === '' ? 'default' : inherited}
+          <button type="button" onClick={() => preview.run({ [name]: null })} disabled={isBusy}>
+            Reset to {inherited === null || inherited === '' ? 'default' : (settingText(name, inherited) ?? inherited)}
           </button>
         )}
         {source !== 'here' && <span class="quiet">Inherited value: {inherited ?? 'not set'}</span>}
       </div>
-      {change.problem !== undefined && <ProblemNote problem={change.problem} />}
+      {!isSensitive && typed.meaning !== '' && <p role="status">{typed.meaning}</p>}
+      {problem !== undefined && <ProblemNote problem={problem} />}
+      <ConfirmLoss name={name} preview={preview.outcome} onConfirm={confirm} onCancel={preview.reset} />
       <Command
         text={`configs alter ${option} --add-config ${shellWord(`${name}=${text.includes(',') ? `[${text}]` : text}`)}`}
       />
     </form>
+  );
+}
+
+function ValueField({
+  setting,
+  text,
+  onChange,
+}: {
+  setting: ConfigView;
+  text: string;
+  onChange: (text: string) => void;
+}) {
+  const field = { 'aria-label': setting.name, value: text, class: 'mono', autofocus: true } as const;
+  if (setting.type === 'boolean') {
+    return (
+      <select {...field} onChange={({ currentTarget }) => onChange(currentTarget.value)}>
+        <option>true</option>
+        <option>false</option>
+      </select>
+    );
+  }
+  // Pass the attribute as an untyped object, because Preact's typings reject a `type` attribute that is a union of
+  // several input types.
+  const kind: object = { type: setting.isSensitive ? 'password' : 'text' };
+  return (
+    <input
+      {...field}
+      {...kind}
+      autocomplete="off"
+      spellcheck={false}
+      onInput={({ currentTarget }) => onChange(currentTarget.value)}
+    />
+  );
+}
+
+interface ConfirmLossProps {
+  readonly name: string;
+  readonly preview: (ConfigPreview & { readonly changes: ConfigChanges }) | undefined;
+  readonly onConfirm: (changes: ConfigChanges) => void;
+  readonly onCancel: () => void;
+}
+
+function ConfirmLoss({ name, preview, onConfirm, onCancel }: ConfirmLossProps): JSX.Element {
+  const { warnings = [], changes = {} } = preview ?? {};
+  return (
+    <Modal title={`Changing ${name} can delete records`} isOpen={warnings.length > 0} onClose={onCancel}>
+      <div class="stack">
+        {warnings.map((warning) => (
+          <p key={warning} class="note">
+            {warning}
+          </p>
+        ))}
+        <p>Reverting the setting does not restore deleted records.</p>
+        {/* The dialog focuses its first control, which must not be the destructive one. */}
+        <div class="fields">
+          <button type="button" onClick={onCancel}>
+            Cancel
+          </button>
+          <button type="button" class="danger solid" onClick={() => onConfirm(changes)}>
+            Save and delete records
+          </button>
+        </div>
+      </div>
+    </Modal>
   );
 }

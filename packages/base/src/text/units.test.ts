@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withoutUnit } from './units.ts';
+import { exactDurationText, withoutUnit } from './units.ts';
 
 test.each([
   ['retention.ms', '7d', '604800000'],
@@ -22,4 +22,13 @@ test.each([
   ['log.retention.hours', '90m', 'expected a whole number of hours'],
 ])('%s=%s is rejected', (key, value, message) => {
   expect(() => withoutUnit(key, value)).toThrow(message);
+});
+
+test.each([
+  [0, '0 milliseconds'],
+  [3, '3 milliseconds'],
+  [5_400_000, '1 hour 30 minutes'],
+  [259_200_001, '3 days 1 millisecond'],
+])('%d ms are exactly %s', (ms, text) => {
+  expect(exactDurationText(ms)).toBe(text);
 });

@@ -1,0 +1,150 @@
+/**
+ * Performs a team's weekly tasks in the web console, in a real browser and against a cluster with ACLs. Alice has the
+ * permissions that each test grants her. Eve may only look.
+ */
+import { resolve } from 'node:path';
+import { Kafka, type Acl } from '@tidelog/client';
+import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { buildConsole } from '../../../../scripts/console.ts';
+import { launchChromium, violationsOf } from '../support/browser.ts';
+import { requireTools } from '../support/requirements.ts';
+
+const builtPage = resolve(import.meta.dirname, '../../../../packages/console/dist/page');
+const dayMs = 86_400_000;
+/** This timeout only catches hangs, so it allows for a heavily loaded machine. */
+const patiently = { timeout: 120_000 };
+
+const settings = {
+  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'listener.name.plaintext.plain.sasl.jaas.config':
+    'PlainLoginModule required username="node" password="pw" user_node="pw" user_alice="pw" user_eve="pw";',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:node;User:ANONYMOUS',
+  // Keep the records that a test has made eligible for deletion.
+  'log.retention.check.interval.ms': String(dayMs),
+};
+
+describe('weekly tasks in the web console', requireTools('chromium'), () => {
+  let cluster: TestCluster;
+  let kafka: Kafka;
+  let browser: Browser;
+  let address: string;
+  let alice: Page;
+  let eve: Page;
+  const pageErrors: string[] = [];
+
+  async function signIn(user: string): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width: 360, height: 740 } });
+    page.setDefaultTimeout(patiently.timeout);
+    page.on('pageerror', (error) => pageErrors.push(error.message));
+    await page.goto(address);
+    await page.getByLabel('User name').fill(user);
+    await page.getByLabel('Password').fill('pw');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'Topics' }).first().waitFor();
+    return page;
+  }
+
+  /** Grants operations on a topic, or on the cluster, and waits until the broker applies them. */
+  async function allow(user: string, topic: string | undefined, ...operations: Acl['operation'][]) {
+    const resource = { resourceType: topic ? 'TOPIC' : 'CLUSTER', resourceName: topic ?? 'kafka-cluster' } as const;
+    const entry = { ...resource, principal: `User:${user}`, permission: 'ALLOW', patternType: 'LITERAL' } as const;
+    await kafka.admin.createAcls(operations.map((operation) => ({ ...entry, host: '*', operation })));
+    const granted = async () => (await kafka.admin.describeAcls(entry)).map(({ operation }) => operation);
+    await vi.waitFor(async () => expect(await granted()).toEqual(expect.arrayContaining(operations)), patiently);
+  }
+
+  /** Opens a view with a fresh page state. */
+  async function open(page: Page, path: string): Promise<void> {
+    await page.goto('about:blank');
+    await page.goto(`${address}/#/${path}`);
+  }
+
+  const button = (scope: Page | Locator, name: string | RegExp): Locator =>
+    scope.getByRole('button', { name, exact: true });
+
+  /** Checks that the current state is accessible and fits a phone. */
+  async function checkLayout(page: Page): Promise<void> {
+    expect(await violationsOf(page)).toEqual([]);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+  }
+
+  beforeAll(async () => {
+    await buildConsole(builtPage);
+    const [port = 0] = await freePorts(1);
+    address = `http://localhost:${port}`;
+    cluster = await createCluster({ schemaRegistry: true, settings: { ...settings, 'admin.listeners': address } });
+    kafka = new Kafka({ brokers: cluster.bootstrap, sasl: { mechanism: 'PLAIN', username: 'node', password: 'pw' } });
+    await allow('eve', '*', 'READ', 'DESCRIBE_CONFIGS');
+    const isUp = (): Promise<boolean> =>
+      fetch(address).then(
+        ({ ok }) => ok,
+        () => false,
+      );
+    await vi.waitUntil(isUp, patiently);
+    browser = await launchChromium();
+    alice = await signIn('alice');
+    eve = await signIn('eve');
+  });
+
+  afterEach(() => expect(pageErrors.splice(0)).toEqual([]));
+
+  afterAll(async () => {
+    await browser?.close();
+    await kafka?.close();
+    await cluster?.[Symbol.asyncDispose]();
+  });
+
+  test('a retention accepts units, and needs a confirmation if it can delete records', async () => {
+    await kafka.admin.createTopics({ history: { config: { 'retention.ms': -1 } } });
+    const records = [10, 5, 1].map((days) => ({ value: 'x', timestamp: Date.now() - days * dayMs }));
+    await kafka.producer().send('history', records);
+    await allow('alice', 'history', 'DESCRIBE', 'ALTER_CONFIGS');
+    const retention = async () => (await kafka.admin.describeConfig({ topic: 'history' }))['retention.ms']?.value;
+    const type = async (page: Page, text: string): Promise<void> => {
+      await open(page, 'topics/history/settings');
+      await button(page, /^retention.ms/).click();
+      await page.getByRole('textbox', { name: 'retention.ms' }).fill(text);
+    };
+    await type(eve, '3');
+    await eve.keyboard.press('Enter');
+    await eve.getByText('User:eve is not authorized').waitFor();
+
+    await type(alice, '3');
+    await alice.getByText('3 milliseconds', { exact: true }).waitFor();
+    await checkLayout(alice);
+    await alice.keyboard.press('Enter');
+    await alice.getByText('can delete about 3 of the 3 records of topic history').waitFor();
+    await checkLayout(alice);
+    await button(alice, 'Cancel').click();
+    await button(alice, /^Reset to/).click();
+    await alice.getByText('A retention of 7 days can delete about 1 of the 3 records').waitFor();
+    await button(alice, 'Cancel').click();
+    expect(await retention()).toBe('-1');
+
+    await type(alice, '30d');
+    await alice.keyboard.press('Enter');
+    await expect.poll(retention, patiently).toBe(String(30 * dayMs));
+    await type(alice, '3d');
+    await alice.keyboard.press('Enter');
+    await button(alice, 'Save and delete records').press('Enter');
+    await expect.poll(retention, patiently).toBe(String(3 * dayMs));
+  });
+
+  test("a broker's default retention needs a confirmation too", async () => {
+    await kafka.producer().send('inheriting', { value: 'x' });
+    await allow('alice', 'inheriting', 'DESCRIBE');
+    await allow('alice', undefined, 'DESCRIBE', 'ALTER_CONFIGS');
+    await open(alice, 'brokers/1');
+    await alice.getByLabel('Search configuration').fill('log.retention.bytes');
+    await button(alice, /^log.\s?retention.\s?bytes/).click();
+    await alice.getByRole('textbox', { name: 'log.retention.bytes' }).fill('1B');
+    await alice.keyboard.press('Enter');
+    await alice.getByText('of topic inheriting').waitFor();
+    await checkLayout(alice);
+  });
+});
