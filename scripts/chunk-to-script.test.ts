@@ -41,3 +41,11 @@ test('the script runs in strict mode, like a module', () => {
 test.each(['count++', 'count=1'])('rejects an exported variable that is changed by %s', (change) => {
   expect(() => run(`var count=0;function f(){${change}}export{count,f};`)).toThrow('count is reassigned');
 });
+
+test.each(['()=>count++', 'function(){count++}', 'class{id=count++}'])('rejects an assignment in %s', (later) => {
+  expect(() => run(`var count=0,f=${later};export{count,f};`)).toThrow('count is reassigned');
+});
+
+test('exports a compiled enum, whose variable is assigned at the top level', () => {
+  expect(run('var E;(function(e){e.A=1})(E||(E={}));export{E};').exports).toEqual({ E: { A: 1 } });
+});

@@ -14,7 +14,7 @@ interface Edit {
  * Returns a script whose value is a function of `exports`, `require` and the script's URL and path. Imports become
  * constants, which is correct because esbuild's chunks have no import cycles.
  *
- * @throws If the chunk reassigns an exported variable, because an importer would keep the old value.
+ * @throws If a function reassigns an exported variable, because an importer would keep the old value.
  */
 export function chunkToScript(file: string, source: string): string {
   const { program } = parseSync(file, source, { sourceType: 'module' });
@@ -49,13 +49,27 @@ function importAsConstants({ source, specifiers }: ImportDeclaration): string {
   return `const{${fields.join()}}=${module}${whole.map(({ local }) => `,${local.name}=${module}`).join('')};`;
 }
 
-/** Comparing names is enough, because esbuild renames each local variable that would shadow a top-level one. */
+/**
+ * Comparing names is enough, because esbuild renames each local variable that would shadow a top-level one. A top-level
+ * assignment, as in a library's compiled enum, is safe, because the script copies its exports at its end.
+ */
 function rejectReassignments(file: string, program: Program, exported: ReadonlySet<string>): void {
+  let depth = 0;
+  const enter = (): void => void depth++;
+  const leave = (): void => void depth--;
   const check = (target: { readonly type: string; readonly name?: string }): void => {
-    if (target.name === undefined || !exported.has(target.name)) return;
+    if (depth === 0 || target.name === undefined || !exported.has(target.name)) return;
     throw new Error(`cannot bundle ${file}: the exported variable ${target.name} is reassigned. Export a function`);
   };
   new Visitor({
+    FunctionDeclaration: enter,
+    'FunctionDeclaration:exit': leave,
+    FunctionExpression: enter,
+    'FunctionExpression:exit': leave,
+    ArrowFunctionExpression: enter,
+    'ArrowFunctionExpression:exit': leave,
+    ClassBody: enter,
+    'ClassBody:exit': leave,
     AssignmentExpression: ({ left }) => check(left),
     UpdateExpression: ({ argument }) => check(argument),
   }).visit(program);

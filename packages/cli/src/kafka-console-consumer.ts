@@ -52,6 +52,7 @@ export function consumeArguments(args: readonly string[]): string[] {
     values['from-beginning'] === true ? 'earliest' : (values.offset ?? 'latest'),
     '--isolation-level',
     values['isolation-level'] ?? 'read_uncommitted',
+    '--raw',
   ];
 }
 
@@ -65,6 +66,7 @@ export function shareConsumeArguments(args: readonly string[]): string[] {
     ...formatArguments(values),
     '--share-group',
     values.group ?? 'console-share-consumer',
+    '--raw',
   ];
 }
 

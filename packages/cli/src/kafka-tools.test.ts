@@ -11,13 +11,13 @@ test.each([
   ['kafka-metadata-quorum --bootstrap-server a:1 describe --status', 'quorum describe --bootstrap-server a:1'],
   [
     'kafka-console-consumer --topic t --from-beginning --property print.key=true',
-    'consume --topic t --format %k\\t%s\\n --from earliest --isolation-level read_uncommitted',
+    'consume --topic t --format %k\\t%s\\n --from earliest --isolation-level read_uncommitted --raw',
   ],
-  ['kafka-console-consumer --topic t', 'consume --topic t --from latest --isolation-level read_uncommitted'],
-  ['kafka-console-share-consumer --topic t', 'consume --topic t --share-group console-share-consumer'],
+  ['kafka-console-consumer --topic t', 'consume --topic t --from latest --isolation-level read_uncommitted --raw'],
+  ['kafka-console-share-consumer --topic t', 'consume --topic t --share-group console-share-consumer --raw'],
   [
     'kafka-console-share-consumer --group g --topic t --reject --formatter-property print.delivery=true',
-    'consume --topic t --reject --format Delivery:%d\\t%s\\n --share-group g',
+    'consume --topic t --reject --format Delivery:%d\\t%s\\n --share-group g --raw',
   ],
   ['kafka-share-groups --list', 'share-groups list --names'],
   ['kafka-share-groups --group g --describe --members', 'share-groups describe --group g --members'],

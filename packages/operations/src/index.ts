@@ -85,5 +85,8 @@ export {
   type AddressReport,
 } from './health/examine.ts';
 export { alterReplicas, listReassignments, listReassignmentsWithCauses } from './reassignment/reassignments.ts';
+export { FilterSyntaxError } from './records/core/filter-expression.ts';
+export { likelyPartitionOf } from './records/core/key-partition.ts';
+export { RecordFilter, type RecordCriteria } from './records/record-filter.ts';
 export { removeThrottles } from './reassignment/throttle.ts';
 export type { Finding } from './views/health.ts';

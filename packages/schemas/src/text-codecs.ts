@@ -2,3 +2,4 @@
 export { avroCodec } from './avro/avro-format.ts';
 export { jsonCodec } from './json/json-format.ts';
 export { frame } from './wire-format.ts';
+export { fetchReferences } from './registry-client.ts';

@@ -7,27 +7,26 @@ import {
   type Message,
   type StartPosition,
 } from '@tidelog/client';
-import { escapeForTerminals } from '@tidelog/base';
+import { escapeForTerminals, Scheduler, type TopicPartition } from '@tidelog/base';
 import { durationMs } from '@tidelog/base/units';
-import { partitionsOfTopic } from '@tidelog/operations';
+import { likelyPartitionOf, partitionsOfTopic } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
-import { RecordDecoder, withDecodingOptions, type DecodedMessage, type RecordSchemaFlags } from '../schemas/records.ts';
+import { RecordDecoder, withDecodingOptions, type DecodedMessage } from '../schemas/records.ts';
 import { lookUpTopics } from '../support/admin.ts';
 import { collect, wholeNumber, withCommonOptions } from '../support/common-options.ts';
 import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
 import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
+import { RecordSearch, withSearchOptions, type SearchFlags } from '../support/record-search.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
 import { milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
-interface ConsumeFlags extends RecordSchemaFlags {
+interface ConsumeFlags extends SearchFlags {
   readonly topic: readonly string[];
   readonly from: string;
   readonly partition: readonly string[];
-  readonly group?: string;
-  readonly shareGroup?: string;
   readonly release?: boolean;
   readonly reject?: boolean;
   readonly maxMessages?: string;
@@ -45,7 +44,9 @@ Examples:
   tidelog consume orders --from -5 --exit         print the last 5 records of each partition
   tidelog consume orders --from 10m --key         start ten minutes ago and print keys
   tidelog consume orders --from latest --json     print new records as JSON lines
-  tidelog consume orders --value-schema           decode values with the schema registry, and print them as JSON
+  tidelog consume orders --with-key o-42 --exit   find the records with this key
+  tidelog consume orders --filter 'value.n > 9'   find records by a JSON field; --contains finds text
+  tidelog consume orders --value-schema | jq .    decode values with the schema registry for a pipe, too
   tidelog consume orders --group billing          consume in a group, from its committed offsets
   tidelog consume orders --share-group packers    share the records with the other members, and accept each one
   tidelog consume orders --format '%p@%o %k %s\\n'  use a custom output format`;
@@ -95,7 +96,7 @@ export function addConsume(program: Command): void {
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_committed'),
     );
-  withDecodingOptions(command).addHelpText('after', examples).action(consume);
+  withDecodingOptions(withSearchOptions(command)).addHelpText('after', examples).action(consume);
 }
 
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
@@ -107,18 +108,69 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   }
   const print = printerFor(flags);
   await using kafka = new Kafka({ brokers, clientId, tls, sasl, requestListener: new WaitNotices() });
+  const search = new RecordSearch(Scheduler.of(kafka.cluster.world), flags);
   await checkTopicsExist(kafka, topics, flags);
   const decoder = await RecordDecoder.create(flags);
   // As in kafka-console-consumer, -1 means no limit.
   const limit = Number(flags.maxMessages ?? -1) < 0 ? Infinity : Number(flags.maxMessages);
   // With --max-messages, take one record at a time so that the group consumes only the records that were printed.
-  const selection = { topics, decoder, batchSize: limit === Infinity ? 500 : 1 };
-  const source =
-    shareGroup === undefined
-      ? await consumerSource(kafka, selection, flags)
-      : shareSource(kafka, selection, shareGroup, flags);
-  if (limit > 0) await printRecords(source, { print, limit, decoder }, flags);
+  const isInGroup = (flags.group ?? shareGroup) !== undefined;
+  const selection = { topics, decoder, batchSize: isInGroup && limit !== Infinity ? 1 : 500 };
+  const source = await openSource(kafka, selection, flags);
+  if (limit > 0) await printRecords(source, { print, limit, decoder, search }, flags);
+  search.printGaps();
 }
+
+async function openSource(kafka: Kafka, selection: Selection, flags: ConsumeFlags): Promise<RecordSource> {
+  const { shareGroup, withKey, partition, from } = flags;
+  if (shareGroup !== undefined) return shareSource(kafka, selection, shareGroup, flags);
+  const starts = await startOffsets(kafka, selection.topics, flags);
+  if (withKey === undefined || partition.length > 0 || from === 'latest') {
+    return consumerSource(kafka, selection, starts, flags);
+  }
+  const likely = selection.topics
+    .flatMap((topic) => kafka.cluster.metadata.topic(topic) ?? [])
+    .map(({ name, partitions }) => ({ topic: name, partition: likelyPartitionOf(withKey, partitions.length) }))
+    // An offline partition must not delay the search of the others.
+    .filter((one) => kafka.cluster.metadata.image.leaderOf(one.topic, one.partition) !== undefined);
+  return likelyFirstSource(kafka, { ...selection, likely }, starts, flags);
+}
+
+/** Reads the `likely` partitions to their ends, and then all partitions, without repeating a record. */
+function likelyFirstSource(
+  kafka: Kafka,
+  { likely, ...selection }: Selection & { readonly likely: readonly TopicPartition[] },
+  starts: StartOffsets,
+  flags: ConsumeFlags,
+): RecordSource {
+  const positions = new Map(starts);
+  const passes = likely.map(({ topic, partition }): [Selection, ConsumeFlags] => [
+    { ...selection, topics: [topic] },
+    { ...flags, partition: [String(partition)], exit: true },
+  ]);
+  passes.push([selection, flags]);
+  let current: RecordSource | undefined;
+  return {
+    async *batches() {
+      for (const [part, options] of passes) {
+        current = consumerSource(kafka, part, new Map(positions), options);
+        for await (const batch of current.batches()) {
+          const last = batch.messages.at(-1);
+          if (last !== undefined) positions.set(partitionName(last), last.offset + 1);
+          yield batch;
+        }
+        await current.close();
+      }
+    },
+    async close() {
+      passes.length = 0;
+      await current?.close();
+    },
+  };
+}
+
+/** The first offset to read by partition name. The other partitions start at --from. */
+type StartOffsets = ReadonlyMap<string, number>;
 
 interface Selection {
   readonly topics: readonly string[];
@@ -162,25 +214,26 @@ function shareSource(
   };
 }
 
-async function consumerSource(
+function consumerSource(
   kafka: Kafka,
   { topics, decoder, batchSize }: Selection,
+  starts: StartOffsets,
   flags: ConsumeFlags,
-): Promise<RecordSource> {
-  const starts = await startOffsets(kafka, topics, flags);
+): RecordSource {
+  // A partition that has no start offset although --from is a number was created after the lookup.
+  const defaultStart = isOffset(flags.from) ? Math.max(0, Number(flags.from)) : undefined;
   const positioned = new Set<string>();
   const consumer = kafka.consumer({
     topics: topics.map((name) => decoder.topic(name)),
     group: flags.group,
-    from: starts === undefined ? startAt(flags.from) : 'latest',
+    from: isOffset(flags.from) ? 'latest' : startAt(flags.from),
     onAssigned: (assigned) => {
-      if (starts === undefined) return;
       for (const [topic, partitions] of assigned) {
         for (const partition of partitions) {
           const name = partitionName({ topic, partition });
-          // A later rebalance must not rewind the partition. A partition without a start was created after the lookup.
-          if (!positioned.has(name))
-            consumer.seek(topic, partition, starts.get(name) ?? Math.max(0, Number(flags.from)));
+          const start = starts.get(name) ?? defaultStart;
+          // A later rebalance must not rewind the partition.
+          if (start !== undefined && !positioned.has(name)) consumer.seek(topic, partition, start);
           positioned.add(name);
         }
       }
@@ -196,11 +249,12 @@ interface Printing {
   readonly print: (message: Message) => string | Buffer;
   readonly limit: number;
   readonly decoder: RecordDecoder;
+  readonly search: RecordSearch;
 }
 
 async function printRecords(
   source: RecordSource,
-  { print, limit, decoder }: Printing,
+  { print, limit, decoder, search }: Printing,
   flags: ConsumeFlags,
 ): Promise<void> {
   const output = new LineOutput();
@@ -225,8 +279,16 @@ async function printRecords(
     let isSkipped = false;
     try {
       for (const message of messages) {
-        if (decoder.check(message)) output.text(print(message));
-        else isSkipped = true;
+        if (left <= 0) break;
+        if (!decoder.check(message)) {
+          isSkipped = true;
+          left--;
+          continue;
+        }
+        const selected = search.isActive ? await search.select(message) : message;
+        if (selected === undefined) continue;
+        output.text(print(selected));
+        left--;
       }
     } finally {
       await output.flush({ all: true });
@@ -234,7 +296,6 @@ async function printRecords(
     onPrinted?.(isSkipped);
     isPrinting = false;
     idleTimer?.refresh();
-    left -= messages.length;
     if (left <= 0) stop();
   }
   clearTimeout(idleTimer);
@@ -247,13 +308,15 @@ function printIdleNotice(): void {
   console.error('Waiting for new records. Press Ctrl-C to stop.');
 }
 
-/** Returns the first offset of each partition by name if --from is an offset or -N, and otherwise undefined. */
+const isOffset = (from: string): boolean => /^-?\d+$/.test(from);
+
+/** Returns no offsets unless --from is an offset or -N. */
 async function startOffsets(
   { admin, cluster }: Kafka,
   topics: readonly string[],
   { from, partition: wanted, isolationLevel }: ConsumeFlags,
-): Promise<Map<string, number> | undefined> {
-  if (!/^-?\d+$/.test(from)) return undefined;
+): Promise<StartOffsets> {
+  if (!isOffset(from)) return new Map();
   const isTail = from.startsWith('-');
   if (!isTail && wanted.length === 0) throw new Error(`--from ${from} is an offset, which requires --partition <n>`);
   const partitions = topics

@@ -43,10 +43,7 @@ export function withDecodingOptions(command: Command): Command {
 /** Returns a serde for each part that has a schema. */
 async function serdesOf(flags: RecordSchemaFlags): Promise<Map<Part, Serde<string>>> {
   const wanted = parts.filter((part) => flags[`${part}Schema`] === true);
-  if (wanted.length === 0) {
-    if (flags.schemaRegistry === undefined) return new Map();
-    throw new Error('--schema-registry requires --value-schema or --key-schema');
-  }
+  if (wanted.length === 0) return new Map();
   const registry = await registryOf(flags);
   return new Map(
     wanted.map((part) => {
@@ -59,7 +56,10 @@ async function serdesOf(flags: RecordSchemaFlags): Promise<Map<Part, Serde<strin
 /** Returns undefined if no part has a schema. Null keys and tombstones stay null. */
 export async function recordEncoder(name: string, flags: RecordSchemaFlags) {
   const serdes = await serdesOf(flags);
-  if (serdes.size === 0) return undefined;
+  if (serdes.size === 0) {
+    if (flags.schemaRegistry === undefined) return undefined;
+    throw new Error('--schema-registry requires --value-schema or --key-schema');
+  }
   const utf8 = new TextDecoder('utf-8', { fatal: true });
   let count = 0;
   return async (record: PlainRecord): Promise<PlainRecord> => {

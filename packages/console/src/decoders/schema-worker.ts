@@ -1,8 +1,8 @@
 /** The worker thread that parses schemas, and decodes and encodes payloads with them. */
 import { serveParent } from '@tidelog/base/worker';
-import { avroDecoder } from './core/avro.ts';
 import { messageOf, type Decoding, type PayloadDecoder, type Schema } from './core/decoding.ts';
 import type { EncodeJob, Encoding } from './core/encoding.ts';
+import { payloadDecoderOf } from './core/payload-decoder.ts';
 
 export interface DecodeJob {
   readonly schema: Schema;
@@ -22,8 +22,7 @@ let cachedCharacters = 0;
 async function decoderOf(schema: Schema): Promise<PayloadDecoder> {
   const known = decoders.get(schema.id);
   if (known !== undefined) return known;
-  const create = schema.format === 'Avro' ? avroDecoder : (await import('./core/protobuf.ts')).protobufDecoder;
-  const decoder = create(schema);
+  const decoder = await payloadDecoderOf(schema);
   if (cachedCharacters > maxCachedCharacters) {
     decoders.clear();
     cachedCharacters = 0;

@@ -2,8 +2,9 @@
  * Reads one page of a topic's records, optionally filtered. A request scans for a limited time and returns a cursor.
  * The caller continues a long search with further requests, and cancels it by sending no more.
  */
-import { KafkaError, murmur2, type Kafka } from '@tidelog/client';
+import { KafkaError, type Kafka } from '@tidelog/client';
 import { Scheduler, type TopicPartition } from '@tidelog/base';
+import { likelyPartitionOf } from '@tidelog/operations';
 import { ProtocolError, type BatchRecord } from '@tidelog/protocol';
 import type { RecordPage } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
@@ -94,9 +95,7 @@ class RecordSearch {
     const queue = Array.from(this.#selected.ranges.keys(), (partition) => {
       return { partition, reader: new PartitionReader(this.#context.kafka.cluster, { ...options, partition }) };
     });
-    // Search the partition that the default partitioner selects for the key before the others, which can contain the
-    // key only if a producer partitions differently or partitions were added.
-    const likely = key === undefined ? -1 : (murmur2(Buffer.from(key)) & 0x7fff_ffff) % this.#selected.partitionCount;
+    const likely = key === undefined ? undefined : likelyPartitionOf(key, this.#selected.partitionCount);
     queue.sort((a, b) => Number(b.partition === likely) - Number(a.partition === likely));
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const { partition, reader } = next;

@@ -13,8 +13,8 @@ const shownBytes = 64 * 1024;
 // oxlint-disable-next-line no-control-regex
 const controlCharacters = /[\u0000-\u0008\u000e-\u001f]/;
 
-/** The maximum number of headers of one record that are returned or searched. */
-export const maxShownHeaders = 100;
+/** The maximum number of headers of one record that are returned. */
+const maxShownHeaders = 100;
 const maxHeaderKeyBytes = 1024;
 
 export function recordView(partition: number, record: LogRecord, decoded: DecodedRecord): RecordView {

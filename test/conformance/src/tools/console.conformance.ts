@@ -228,6 +228,7 @@ describe('web console', requireTools('chromium'), () => {
     await page.getByRole('button', { name: 'Download 10 records' }).waitFor();
     await page.getByLabel('Filter').fill('value.n = 42');
     await page.getByText('1 match on this page. Searched to the end').waitFor();
+    await page.getByText(`tidelog consume numbers --filter 'value.n = 42' --exit`).waitFor();
     await page.getByRole('button', { name: 'Record 0@42' }).click();
     const download = page.waitForEvent('download');
     await page.getByRole('button', { name: 'Download value' }).click();

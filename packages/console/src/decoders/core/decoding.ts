@@ -1,7 +1,7 @@
 /** The types and limits that all record decoders share. The decoder thread loads it, so it must not import `base`. */
 import type { Decoded } from '../../api/records.ts';
 
-/** The maximum size of a key or value that is decoded. Filters read at most this many bytes of a larger one. */
+/** The maximum size of a key or value that is decoded. */
 export const maxDecodedBytes = 1024 * 1024;
 
 export type Decoding = Decoded | { readonly error: string };

@@ -6,10 +6,9 @@ import { addressText } from '../../core/format.ts';
 import { useResource } from '../data/use-resource.ts';
 import { useCopy } from './use-copy.ts';
 
-/** `pipe` follows the command's options, as in ` | grep x`. */
-export function Command({ text: command, pipe = '' }: { text: string; pipe?: string }): JSX.Element {
+export function Command({ text: command }: { text: string }): JSX.Element {
   const { isCopied, copy } = useCopy();
-  const text = `tidelog ${command}${useBootstrapOption()}${pipe}`;
+  const text = `tidelog ${command}${useBootstrapOption()}`;
   return (
     <button type="button" class="command" onClick={() => copy(text)} title="Copy this command">
       <code>{text}</code>

@@ -71,14 +71,24 @@ function conditionsOf({ partition, text, key, where, showsUncommitted }: RecordF
   };
 }
 
-export function commandOf(topic: string, { from, at, partition, isLive }: RecordFilter): string {
-  const of = partition === '' ? topic : `${topic} --partition ${shellWord(partition)}`;
-  const time = new Date(at);
-  const since = from === 'time' && !Number.isNaN(time.getTime()) ? ` --from ${time.toISOString()}` : '';
-  return `consume ${of}${isLive ? ' --from latest' : `${since} --exit`}`;
+export function commandOf(topic: string, filter: RecordFilter): string {
+  const { partition, key, text, where, showsUncommitted, isLive } = filter;
+  const options = {
+    partition,
+    from: startOptionOf(filter),
+    'with-key': key,
+    contains: text,
+    filter: where,
+    'isolation-level': showsUncommitted ? 'read_uncommitted' : '',
+  };
+  const given = Object.entries(options).filter(([, value]) => value !== '');
+  const words = given.map(([name, value]) => ` --${name} ${shellWord(value)}`);
+  return `consume ${topic}${words.join('')}${isLive ? '' : ' --exit'}`;
 }
 
-/** Returns the shell pipeline that applies the text filter to the output of the command. */
-export function pipeOf({ text }: RecordFilter): string {
-  return text === '' ? '' : ` | grep -iF ${shellWord(text)}`;
+function startOptionOf({ from, at, partition, isLive }: RecordFilter): string {
+  if (isLive) return 'latest';
+  if (from === 'offset' && partition !== '') return at;
+  const time = new Date(at);
+  return from === 'time' && !Number.isNaN(time.getTime()) ? time.toISOString() : '';
 }

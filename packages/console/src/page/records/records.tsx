@@ -16,15 +16,7 @@ import { pathOf } from '../data/api-client.ts';
 import { saveFile } from '../data/save-file.ts';
 import { useLiveRecords, type Live } from '../data/use-live-records.ts';
 import { useRecordSearch } from '../data/use-record-search.ts';
-import {
-  commandOf,
-  filterOf,
-  isSearch,
-  liveQueryOf,
-  pipeOf,
-  searchQueryOf,
-  type RecordFilter,
-} from './record-filter.ts';
+import { commandOf, filterOf, isSearch, liveQueryOf, searchQueryOf, type RecordFilter } from './record-filter.ts';
 import { keyOf, RecordTable } from './record-table.tsx';
 import { RecordTools } from './record-tools.tsx';
 import { PageNotes, SearchProgress } from './search-status.tsx';
@@ -85,7 +77,7 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
           </button>
         )}
       </div>
-      <CommandFooter text={commandOf(topic.name, choice)} pipe={pipeOf(choice)} />
+      <CommandFooter text={commandOf(topic.name, choice)} />
     </>
   );
 }

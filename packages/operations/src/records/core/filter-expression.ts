@@ -7,7 +7,6 @@
  *    field       key or value, followed by .name, ["name"], [0] or [*]; or header.name
  *    literal     "a JSON string", a number, or a word
  */
-import { RequestError } from '../../api/request-error.ts';
 import { contentOf, someValueAt, type PathStep } from './json-path.ts';
 
 export interface Condition {
@@ -29,12 +28,16 @@ export interface RecordText {
   readonly headers: (name: string) => readonly string[];
 }
 
+export class FilterSyntaxError extends Error {
+  override readonly name = 'FilterSyntaxError';
+}
+
 const maxConditions = 8;
 const quoted = String.raw`"(?:[^"\\]|\\.)*"`;
 const stepPattern = new RegExp(String.raw`\.[^\s.[\]=!<>"]+|\[(?:\d+|\*|${quoted})\]`, 'y');
 const literalPattern = new RegExp(String.raw`${quoted}|[^\s"'=<>][^\s"]*`, 'y');
 
-/** @throws {RequestError} `INVALID_FILTER` with the position of the syntax error. */
+/** @throws {FilterSyntaxError} with the position of the syntax error. */
 export function parseFilter(text: string): Filter {
   const input = new Input(text);
   const filter: Condition[][] = [[]];
@@ -126,6 +129,6 @@ class Input {
   fail(expected: string): never {
     const rest = this.#text.slice(this.#at, this.#at + 20).trim();
     const place = rest === '' ? 'at the end' : `at "${rest}"`;
-    throw new RequestError(400, 'INVALID_FILTER', `Invalid filter ${place}: expected ${expected}`);
+    throw new FilterSyntaxError(`Invalid filter ${place}: expected ${expected}`);
   }
 }
