@@ -18,11 +18,12 @@ import {
 } from '@tidelog/operations';
 import type { MoveCause } from '@tidelog/protocol';
 import type { Command } from 'commander';
-import { wholeNumber, type CommonFlags } from '../support/common-options.ts';
+import { type CommonFlags } from '../support/common-options.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { printJson } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
+import { seconds } from '../support/units.ts';
 import { printPlan } from './plan-output.ts';
 
 export interface IntentionFlags extends CommonFlags {
@@ -68,7 +69,7 @@ export function withIntentionOptions(command: Command, examples: string): Comman
   return command
     .option('--dry-run', 'print the planned reassignments without executing them')
     .option('--no-wait', 'exit once the controller has stored the request')
-    .option('--stall-timeout <seconds>', 'fail if the moves need an operator for this long', wholeNumber, '300')
+    .option('--stall-timeout <seconds>', 'fail if the moves need an operator for this long', seconds, '300')
     .addHelpText('after', `\nExamples:${examples}\n\n${note}`);
 }
 

@@ -5,8 +5,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { collect, wholeNumber } from '../support/common-options.ts';
+import { collect } from '../support/common-options.ts';
 import { printLines } from '../support/escaped-console.ts';
+import { days } from '../support/units.ts';
 
 interface DevFlags {
   readonly host: readonly string[];
@@ -22,7 +23,7 @@ export function addCerts(program: Command): void {
     .argument('[directory]', 'output directory', 'certs')
     .option('--host <name>', 'additional host name or IP address for the node certificate (repeatable)', collect, [])
     .option('--user <name>', 'common name of the client certificate', 'admin')
-    .option('--days <number>', 'validity period in days', wholeNumber, '365')
+    .option('--days <days>', 'validity period, in days or as a duration such as 12h', days, '365')
     .addHelpText(
       'after',
       '\nExamples:\n  tidelog certs dev\n  tidelog certs dev --user alice      # another client, signed by the same CA',
@@ -32,7 +33,7 @@ export function addCerts(program: Command): void {
 
 const organization = 'tidelog dev';
 
-async function createCertificates(to: string, { host, user, days }: DevFlags): Promise<void> {
+async function createCertificates(to: string, { host, user, days: validity }: DevFlags): Promise<void> {
   if (!/^[\w.-]+$/.test(user))
     throw new Error(`invalid --user "${user}": only letters, digits, "_", "." and "-" are allowed`);
   if (/^(ca|node|server)$/i.test(user)) {
@@ -40,7 +41,7 @@ async function createCertificates(to: string, { host, user, days }: DevFlags): P
   }
   const directory = resolve(to);
   const { createCertificateAuthority, issueCertificate } = await import('@tidelog/security');
-  const common = { organization, days: Number(days) };
+  const common = { organization, days: Number(validity) };
   mkdirSync(directory, { recursive: true });
   const write = (name: string, ...texts: readonly string[]): void => {
     writeFileSync(join(directory, name), texts.join(''), { mode: 0o600 });

@@ -18,6 +18,7 @@ import {
 } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
 import { StatusLine } from '../support/status-line.ts';
+import { milliseconds } from '../support/units.ts';
 
 interface PerfFlags extends CommonFlags {
   readonly topic?: string;
@@ -66,7 +67,7 @@ export function addPerf(program: Command): void {
     .option('--throughput <n>', 'maximum records per second, or -1 for no limit', '-1')
     .option('--payload-file <path>', 'use the lines of this file as record values, in rotation')
     .option('--producer-props <key=value...>', 'Kafka producer properties, such as acks=1 linger.ms=5')
-    .option('--reporting-interval <ms>', 'interval between progress lines', wholeNumber, '5000')
+    .option('--reporting-interval <ms>', 'interval between progress lines', milliseconds, '5000')
     .addHelpText('after', examples.produce)
     .action(produce);
   withCommonOptions(perf.command('consume').description('measure consumer throughput').argument('[topics...]'))

@@ -11,6 +11,7 @@ import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
 import { jsonBytes } from '../support/record-format.ts';
+import { milliseconds } from '../support/units.ts';
 
 /** The options of all subcommands. Each subcommand declares those that it reads. */
 interface Flags extends CommonFlags, QueueLimits, JobRetention {
@@ -66,7 +67,7 @@ export function addQueues(program: Command): void {
   withJobOptions(add(`add emails --value '{"to":"ada@example.com"}'`, 'add a job to an existing queue', addJob))
     .option('--id <id>', 'a custom ID; nothing is added while an unfinished job has it', (id) => [id])
     .option('--replace', 'take the place of an unfinished job with this --id, and start after its run')
-    .option('--delay-ms <ms>', 'how long the job waits before it is due', positiveNumber);
+    .option('--delay-ms <ms>', 'how long the job waits before it is due', positiveDuration);
   add('get emails welcome-42', 'show a job with its value, and its result or stack trace', get).argument(
     '<id>',
     'job ID',
@@ -83,20 +84,20 @@ export function addQueues(program: Command): void {
     queue.pause().then(() => `Paused queue ${queue.name}.`),
   );
   add('resume emails', 'end a pause', (queue) => queue.resume().then(() => `Resumed queue ${queue.name}.`));
-  add('limit emails --concurrency 10 --rate 100/60000', 'change the limits for all workers together', limit)
+  add('limit emails --concurrency 10 --rate 100/1m', 'change the limits for all workers together', limit)
     .option('--concurrency <n>', 'the most active jobs', positiveNumber)
-    .option('--rate <jobs/ms>', 'the most jobs that start in a window', rateOf)
+    .option('--rate <jobs/duration>', 'the most jobs that start in a window', rateOf)
     .addOption(new Option('--none', 'remove all limits').conflicts(['concurrency', 'rate']));
   add('retain emails --state completed --count 1000', 'replace the bounds on completed or dead jobs', retain)
     .addOption(state(finishedJobStates).makeOptionMandatory())
     .option('--count <n>', 'the most jobs to keep, or 0 for none', (text) => (text === '0' ? 0 : positiveNumber(text)))
-    .option('--age-ms <ms>', 'how long a finished job stays', positiveNumber)
+    .option('--age-ms <ms>', 'how long a finished job stays', positiveDuration)
     .addOption(new Option('--all', 'keep all jobs').conflicts(['count', 'ageMs']));
   withJobOptions(add('schedule emails ping --every-ms 60000', 'create or replace a schedule', schedule))
     .argument('<id>', 'schedule ID')
     .option('--cron <expression>', 'a cron expression, such as "0 9 * * MON"')
     .option('--time-zone <zone>', 'the IANA time zone of --cron (default: UTC)')
-    .option('--every-ms <ms>', 'an interval instead of --cron', positiveNumber);
+    .option('--every-ms <ms>', 'an interval instead of --cron', positiveDuration);
   add('schedules emails', 'list schedules by ID', listSchedules)
     .option('-n, --max <n>', 'list at most this many schedules, up to 500', positiveNumber, 100)
     .option('--after <id>', 'continue after the previous page');
@@ -127,10 +128,12 @@ function positiveNumber(text: string): number {
   return Number(text);
 }
 
+const positiveDuration = (text: string): number => positiveNumber(milliseconds(text));
+
 function rateOf(text: string): QueueLimits['rate'] {
-  const [, max, perMs] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
-  if (max === undefined) throw new InvalidArgumentError('Expected <jobs>/<milliseconds>, for example 100/60000.');
-  return { max: Number(max), perMs: Number(perMs) };
+  const [, max, window = ''] = /^(\d+)\/(\d.*)$/.exec(text) ?? [];
+  if (max === undefined) throw new InvalidArgumentError('Expected <jobs>/<duration>, for example 100/1m or 100/60000.');
+  return { max: Number(max), perMs: Number(milliseconds(window)) };
 }
 
 async function list(kafka: Kafka, given: readonly string[], flags: Flags): Promise<void> {

@@ -2,15 +2,9 @@
 import type { DelegationToken } from '@tidelog/client';
 import type { Command } from 'commander';
 import { principalOf } from '../support/acl-options.ts';
-import {
-  collect,
-  oneName,
-  wholeNumber,
-  withClient,
-  withCommonOptions,
-  type CommonFlags,
-} from '../support/common-options.ts';
+import { collect, oneName, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
+import { milliseconds } from '../support/units.ts';
 
 interface CreateFlags extends CommonFlags {
   readonly ownerPrincipal?: string;
@@ -51,7 +45,7 @@ export function addTokens(program: Command): void {
     .option(
       '--max-life-time-period <ms>',
       "maximum lifetime including renewals; -1 uses the cluster's limit",
-      wholeNumber,
+      milliseconds,
       '-1',
     )
     .action(create);
@@ -59,7 +53,7 @@ export function addTokens(program: Command): void {
     .option('--owner-principal <type:name>', 'list only the tokens of this owner (repeatable)', collect, [])
     .action(list);
   withHmac(tokens.command('renew').description('extend the expiry time of a token'))
-    .option('--renew-time-period <ms>', "time from now until expiry; -1 uses the cluster's limit", wholeNumber, '-1')
+    .option('--renew-time-period <ms>', "time from now until expiry; -1 uses the cluster's limit", milliseconds, '-1')
     .action(async (alone: string | undefined, flags: ChangeFlags & { readonly renewTimePeriod: string }) => {
       const hmac = oneName('--hmac', alone, flags.hmac);
       const period = periodOf(flags.renewTimePeriod);
@@ -67,7 +61,7 @@ export function addTokens(program: Command): void {
       printDone(`The token is valid until ${end.toISOString()}.`, flags);
     });
   withHmac(tokens.command('expire').description('expire a token'))
-    .option('--expiry-time-period <ms>', 'time from now until expiry; -1 expires it immediately', wholeNumber, '-1')
+    .option('--expiry-time-period <ms>', 'time from now until expiry; -1 expires it immediately', milliseconds, '-1')
     .action(async (alone: string | undefined, flags: ChangeFlags & { readonly expiryTimePeriod: string }) => {
       const hmac = oneName('--hmac', alone, flags.hmac);
       const period = periodOf(flags.expiryTimePeriod);

@@ -11,6 +11,7 @@ import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '..
 import { LineOutput } from '../support/line-output.ts';
 import { tableText } from '../support/output.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
+import { milliseconds } from '../support/units.ts';
 import { frameOf, type Frame, type GroupRow, type Snapshot, type TopicRow } from '../top/core/frame.ts';
 
 interface TopFlags extends CommonFlags {
@@ -26,7 +27,7 @@ Examples:
 
 export function addTop(program: Command): void {
   withCommonOptions(program.command('top').description('show live topic throughput and consumer group lag'))
-    .option('--interval <ms>', 'refresh interval', wholeNumber, '2000')
+    .option('--interval <ms>', 'refresh interval', milliseconds, '2000')
     .option(
       '--frames <n>',
       'exit after this many screen updates (default: 1 if the output is not a terminal)',

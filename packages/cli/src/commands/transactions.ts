@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { oneName, wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
+import { milliseconds, minutes } from '../support/units.ts';
 import { producersOf, transactionsOf } from '../transactions/open-transactions.ts';
 
 interface ListFlags extends CommonFlags {
@@ -36,7 +37,7 @@ const idOption = ['--transactional-id <id>', 'transactional ID (alternative to t
 export function addTransactions(program: Command): void {
   const transactions = program.command('transactions').description('inspect and abort transactions');
   withCommonOptions(transactions.command('list').description('list transactional IDs and their states'))
-    .option('--duration-filter <ms>', 'list only transactions that have been open for longer than this', wholeNumber)
+    .option('--duration-filter <ms>', 'list only transactions that have been open for longer than this', milliseconds)
     .option('--transactional-id-pattern <pattern>', 'list only IDs that fully match this regular expression')
     .action((flags: ListFlags) => withClient(flags, (kafka) => list(kafka, flags)));
   withCommonOptions(
@@ -87,7 +88,7 @@ function addPartitionCommands(transactions: Command): void {
     .option(
       '--max-transaction-timeout <minutes>',
       'report only transactions that have been idle for longer than this',
-      wholeNumber,
+      minutes,
       '15',
     )
     .action((topic: string | undefined, flags: HangingFlags) => {

@@ -50,7 +50,7 @@ export function withResetOptions(command: Command, offset: string): Command {
     .option('--to-offset <n>', 'reset to this offset, clamped to the available range', wholeNumber)
     .option('--shift-by <n>', `shift the ${offset} by n, which may be negative`, wholeNumber)
     .option('--to-datetime <time>', 'reset to a time, such as 2026-11-29T12:00:00.000 (UTC by default)')
-    .option('--by-duration <duration>', 'reset to an ISO 8601 duration before now, such as PT2H30M or P1D')
+    .option('--by-duration <duration>', 'reset to a duration before now, such as 2h30m or PT2H30M')
     .addOption(
       new Option('--from-file <file>', 'reset to the offsets in a CSV file, as written by --export').conflicts([
         'topic',

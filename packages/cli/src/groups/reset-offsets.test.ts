@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { durationMs, targetOf, timeMs } from './reset-offsets.ts';
+import { ageMs, targetOf, timeMs } from './reset-offsets.ts';
 import { topicSpec } from './topic-specs.ts';
 
 test('targetOf requires exactly one reset option', () => {
@@ -9,9 +9,10 @@ test('targetOf requires exactly one reset option', () => {
   expect(() => targetOf({ toEarliest: true, toLatest: true }, 0)).toThrow('specify exactly one');
 });
 
-test('durationMs parses ISO 8601 durations and rejects other text', () => {
-  expect(durationMs('P1DT2H3M4.5S')).toBe((((24 + 2) * 60 + 3) * 60 + 4.5) * 1000);
-  for (const text of ['', 'P', 'PT', '1h', 'P1H']) expect(() => durationMs(text)).toThrow('invalid --by-duration');
+test('ageMs parses durations with units or in ISO 8601, and rejects other text', () => {
+  expect(ageMs('1h')).toBe(3_600_000);
+  expect(ageMs('P1DT2H3M4.5S')).toBe((((24 + 2) * 60 + 3) * 60 + 4.5) * 1000);
+  for (const text of ['', 'P', 'PT', '1', 'P1H']) expect(() => ageMs(text)).toThrow('invalid --by-duration');
 });
 
 test('timeMs parses a time without a zone as UTC and rejects invalid times', () => {

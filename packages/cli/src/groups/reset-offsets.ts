@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
+import { durationMs } from '@tidelog/base/units';
 import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
 import type { OffsetChange } from '@tidelog/operations/views';
 import { parseDate } from '../support/dates.ts';
@@ -116,7 +117,7 @@ export function targetOf(flags: Partial<ResetFlags>, now: number): ResetTarget {
   if (flags.toOffset !== undefined) targets.push({ kind: 'offset', offset: Number(flags.toOffset) });
   if (flags.shiftBy !== undefined) targets.push({ kind: 'shift', by: Number(flags.shiftBy) });
   if (flags.toDatetime !== undefined) targets.push({ kind: 'time', timestamp: timeMs(flags.toDatetime) });
-  if (flags.byDuration !== undefined) targets.push({ kind: 'time', timestamp: now - durationMs(flags.byDuration) });
+  if (flags.byDuration !== undefined) targets.push({ kind: 'time', timestamp: now - ageMs(flags.byDuration) });
   const [target] = targets;
   if (target === undefined || targets.length > 1) {
     const all =
@@ -195,10 +196,12 @@ export function timeMs(text: string): number {
   return parsed;
 }
 
-export function durationMs(text: string): number {
+/** Parses a duration with units, or in the ISO 8601 format that `kafka-consumer-groups` accepts. */
+export function ageMs(text: string): number {
+  if (!Number.isNaN(durationMs(text))) return durationMs(text);
   const match = duration.exec(text);
   if (match === null || text === 'P' || text === '-P') {
-    throw new Error(`invalid --by-duration "${text}": expected an ISO 8601 duration such as PT2H30M or P1D`);
+    throw new Error(`invalid --by-duration "${text}": expected a duration such as 2h30m, 7d or PT2H30M`);
   }
   const [, sign, ...parts] = match;
   const [days = 0, hours = 0, minutes = 0, seconds = 0] = parts.map((part) => Number(part ?? 0));

@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { DeleteGroups } from '@tidelog/protocol';
+import { DeleteRecords } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 import { BrokerEvents } from './broker-events.ts';
@@ -7,8 +7,10 @@ import { BrokerEvents } from './broker-events.ts';
 test('the events of all brokers are collected, and those from the metadata log appear once', async () => {
   await using servers = await createCluster({ brokers: 2, topics: { orders: { partitions: 1 } } });
   await using kafka = new Kafka(servers.bootstrap);
-  for (const id of [1, 2])
-    await kafka.cluster.requestOnce(routeTo.broker(id), DeleteGroups, { groupsNames: [`g${id}`] });
+  for (const id of [1, 2]) {
+    const topics = [{ name: `missing${id}`, partitions: [{ partitionIndex: 0, offset: 0 }] }];
+    await kafka.cluster.requestOnce(routeTo.broker(id), DeleteRecords, { topics, timeoutMs: 60_000 });
+  }
   await using reader = new Kafka(servers.bootstrap);
   const events = new BrokerEvents(reader.cluster);
   const titles = async () =>
@@ -19,8 +21,8 @@ test('the events of all brokers are collected, and those from the metadata log a
   await expect
     .poll(titles, { timeout: 60_000 })
     .toEqual([
-      'DeleteGroups for g1 by User:ANONYMOUS failed',
-      'DeleteGroups for g2 by User:ANONYMOUS failed',
+      'DeleteRecords for missing1 by User:ANONYMOUS failed',
+      'DeleteRecords for missing2 by User:ANONYMOUS failed',
       'Topic orders was created with 1 partition',
     ]);
 });

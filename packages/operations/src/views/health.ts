@@ -12,6 +12,9 @@ export const Finding = Type.Object({
       'a failure is likely. info: an observation that can be normal',
   ),
   problem: Type.String(),
+  withoutLag: Type.Optional(
+    Type.String({ description: 'The problem without its lag, for views that show a newer one' }),
+  ),
   remedy: Type.String({ description: 'The recommended fix' }),
   nodeId: Type.Optional(Type.Integer({ description: 'The node that has the problem' })),
   group: Type.Optional(Type.String({ description: 'The consumer group that has the problem' })),

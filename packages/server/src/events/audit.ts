@@ -1,11 +1,11 @@
 /** Logs each administrative request with its principal and outcome, on the node that the client is connected to. */
-import { logEvent, type LogFields, type Millis } from '@tidelog/base';
+import { logEvent, PerClientLog, type LogFields, type Millis } from '@tidelog/base';
 import type { BoundHandler, RequestContext } from '@tidelog/net';
 import { OffsetCommit } from '@tidelog/protocol';
 import { canonicalHost } from '@tidelog/security';
 import { LRUCache } from 'lru-cache';
 import type { NodeParts } from '../node-parts.ts';
-import { changeFilterOf, describeRequest, namesIn, outcomeOf } from './core/admin-requests.ts';
+import { changeFilterOf, describeRequest, isRetried, namesIn, outcomeOf } from './core/admin-requests.ts';
 
 /**
  * An offset reset is the same request as the commit of a consumer with manually assigned partitions. Only the first
@@ -19,6 +19,7 @@ export function withAudit({ world, logger, loader }: NodeParts, handlers: readon
     maxSize: 1_000_000,
     sizeCalculation: (_, key) => key.length + 50,
   });
+  const retries = new PerClientLog(world, logger);
   const isRepeatedCommit = (key: string): boolean => {
     const [previous, now] = [commits.get(key), world.clock.monotonic()];
     const count = previous !== undefined && now - previous.at < commitPauseMs ? previous.count + 1 : 1;
@@ -35,16 +36,18 @@ export function withAudit({ world, logger, loader }: NodeParts, handlers: readon
     if (api === OffsetCommit && isRepeatedCommit([connectionId, isApplied, request['groupId']].join())) return response;
     const change = describeRequest(request, image, outcome);
     const names = namesIn(change);
-    logEvent(logger, {
-      event: isApplied ? 'admin-change' : 'admin-change-failed',
-      message: `${api.name}${names && ` for ${names}`} by ${principal}${isApplied ? '' : ' failed'}`,
-      reason: errors.join(', ') || undefined,
-      principal,
-      host: canonicalHost(remoteAddress),
-      clientId,
-      api: api.name,
-      change,
-    });
+    const subject = `${api.name}${names && ` for ${names}`} by ${principal}`;
+    const reason = errors.join(', ') || undefined;
+    const fields = { reason, principal, host: canonicalHost(remoteAddress), clientId, api: api.name, change };
+    if (isRetried(api.name, outcome)) {
+      // The retry has the event. This attempt is still logged, because one that timed out may take effect.
+      const message = `${subject} had a temporary error`;
+      retries.write({ level: 'info', client: `${principal} ${fields.host}`, key: subject, fields, message });
+    } else if (isApplied) {
+      logEvent(logger, { event: 'admin-change', message: subject, ...fields });
+    } else {
+      logEvent(logger, { event: 'admin-change-failed', message: `${subject} failed`, ...fields });
+    }
     return response;
   };
   return handlers.map((bound) => {

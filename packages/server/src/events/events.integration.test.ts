@@ -1,5 +1,5 @@
 import { Kafka, routeTo } from '@tidelog/client';
-import { Fetch } from '@tidelog/protocol';
+import { AlterQueue, Fetch, QueueAction } from '@tidelog/protocol';
 import { createCluster, freePorts, type LogLine } from '@tidelog/testing';
 import { expect, test } from 'vitest';
 
@@ -136,4 +136,19 @@ test('a consumer that a deletion overtakes is reported once, and a seek to a del
   const get = async (path: string): Promise<string> => await (await fetch(url + path)).text();
   await expect.poll(() => get('/metrics'), inTime).toContain('skipped_records_total{group="",topic="orders"} 3\n');
   await expect.poll(() => get('/readyz'), inTime).toContain('shop at 127.0.0.1, have missed 3 records of orders');
+});
+
+test('a request that the client retries is logged, but not as a failed change', async () => {
+  const lines: LogLine[] = [];
+  await using cluster = await createCluster({ brokers: 2, onLog: (line) => void lines.push(line) });
+  await using kafka = new Kafka(cluster.bootstrap);
+  const queue = kafka.queue('emails');
+  await queue.add(1);
+  const leader = kafka.cluster.metadata.image.leaderOf('emails', 0)?.nodeId;
+  const request = { queue: 'emails', action: QueueAction.PAUSE, requestId: 1 };
+  await kafka.cluster.requestOnce(routeTo.broker(leader === 1 ? 2 : 1), AlterQueue, request);
+  await queue.pause();
+  const ofQueue = lines.filter(({ fields }) => fields['api'] === 'AlterQueue');
+  expect(ofQueue[0]?.message).toBe('AlterQueue for emails by User:ANONYMOUS had a temporary error');
+  expect(ofQueue.flatMap(({ fields }) => fields['event'] ?? [])).toEqual(['admin-change']);
 });

@@ -24,6 +24,7 @@ const settings = {
     'PlainLoginModule required username="node" password="pw" user_node="pw" user_alice="pw" user_eve="pw";',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:node;User:ANONYMOUS',
+  'health.stall.ms': '1000',
   // Keep the records that a test has made eligible for deletion.
   'log.retention.check.interval.ms': String(dayMs),
 };
@@ -146,5 +147,29 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await alice.keyboard.press('Enter');
     await alice.getByText('of topic inheriting').waitFor();
     await checkLayout(alice);
+  });
+
+  test("a group's page shows one lag, although its finding and its charts were sampled earlier", async () => {
+    const produce = (length: number) =>
+      kafka.producer().send(
+        'lagging',
+        Array.from({ length }, () => ({ value: 'x' })),
+      );
+    await produce(777);
+    await kafka.admin.alterConsumerGroupOffsets('billing', { lagging: 'earliest' });
+    const resource = { resourceType: 'GROUP', resourceName: 'billing' } as const;
+    await kafka.admin.createAcls([{ principal: 'User:alice', operation: 'DESCRIBE', ...resource }]);
+    await allow('alice', 'lagging', 'DESCRIBE');
+    await allow('alice', undefined, 'DESCRIBE', 'DESCRIBE_CONFIGS');
+    await open(alice, 'groups/billing');
+    await alice.getByText('Group billing has unconsumed records').waitFor();
+    await alice.getByRole('heading', { name: 'Consumer lag (records)' }).waitFor();
+    await produce(111);
+    await alice.getByText('Consumer lag: 888 records').waitFor();
+    const texts = await alice.locator('.findings, h2, .verdict').allInnerTexts();
+    expect(texts.join(' ').match(/\b(777|888)\b/g)).toEqual(['888']);
+    await checkLayout(alice);
+    await open(eve, 'groups/billing');
+    await eve.getByText('User:eve is not authorized').waitFor();
   });
 });

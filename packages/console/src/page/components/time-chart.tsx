@@ -12,6 +12,8 @@ interface TimeChartProps {
   readonly format: (value: number) => string;
   /** True if the latest values may omit some partitions. The title then shows a zero as unknown. */
   readonly isPartial?: boolean;
+  /** Omits the latest values from the title, for a page that shows newer ones. */
+  readonly hidesLatest?: boolean;
   /**
    * The allowed distances between y-axis ticks, for example round durations. By default, uPlot picks round
    * base-10 numbers.
@@ -28,7 +30,7 @@ const outdatedMs = 45_000;
 /** The allowed increments of the time axis, in seconds. */
 const minutes = [60, 120, 300, 600];
 
-export function TimeChart({ title, times, lines, format, steps, isPartial }: TimeChartProps): JSX.Element {
+export function TimeChart({ title, times, lines, format, steps, isPartial, hidesLatest }: TimeChartProps): JSX.Element {
   const container = useRef<HTMLDivElement>(null);
   const chart = useRef<uPlot>(undefined);
   const data: uPlot.AlignedData = [times.map((time) => time / 1000), ...Object.values(lines).map((line) => [...line])];
@@ -45,7 +47,7 @@ export function TimeChart({ title, times, lines, format, steps, isPartial }: Tim
     };
   }, []);
   useEffect(() => chart.current?.setData(data), [times.at(-1), times.length]);
-  const now = Object.entries(lines).map(([name, values]) => {
+  const now = Object.entries(hidesLatest === true ? {} : lines).map(([name, values]) => {
     const latest = values.at(-1) ?? 0;
     return { name, text: isPartial === true && latest === 0 ? 'unknown' : format(latest) };
   });
@@ -63,7 +65,7 @@ export function TimeChart({ title, times, lines, format, steps, isPartial }: Tim
         ))}
         {Date.now() - sampledAt > outdatedMs && <span class="quiet line">at {clockText(sampledAt / 1000)}</span>}
       </h2>
-      <div ref={container} class="chart" role="img" aria-label={`${title}: ${summary}`} />
+      <div ref={container} class="chart" role="img" aria-label={summary === '' ? title : `${title}: ${summary}`} />
     </div>
   );
 }

@@ -22,7 +22,10 @@ import { ResetOffsets } from './reset-offsets.tsx';
 
 export function Group({ groupId }: { groupId: string }): JSX.Element {
   const group = useResource<GroupView>(pathOf('groups', groupId), { everyMs: 3000 });
-  const findings = useFindings()?.filter((one) => one.group === groupId);
+  // The findings and the history are sampled at other times, so the page takes its current lag only from the group.
+  const findings = useFindings()
+    ?.filter((one) => one.group === groupId)
+    .map((one) => ({ ...one, problem: one.withoutLag ?? one.problem }));
   const terms = termsOf(group.data?.type);
   const [isMoving, setMoving] = useState(false);
   const remove = useAction(
@@ -89,11 +92,12 @@ function LagHistory({ groupId }: { groupId: string }): JSX.Element | null {
       <TimeChart
         title="Consumer lag (time)"
         times={times}
-        lines={{ latest: lagMs }}
+        lines={{ lag: lagMs }}
+        hidesLatest
         format={lagTimeText}
         steps={lagSteps}
       />
-      <TimeChart title="Consumer lag (records)" times={times} lines={{ latest: lag }} format={countText} />
+      <TimeChart title="Consumer lag (records)" times={times} lines={{ lag }} format={countText} hidesLatest />
     </section>
   );
 }

@@ -412,14 +412,14 @@ export type Cause = keyof typeof causes;
 export function finding(
   cause: Cause,
   problem: string,
-  more: Partial<Pick<Finding, 'remedy' | 'nodeId' | 'group'>> = {},
+  more: Partial<Pick<Finding, 'remedy' | 'nodeId' | 'group' | 'withoutLag'>> = {},
 ): Finding {
   return { cause, severity: causes[cause].severity, problem, remedy: causes[cause].advice, ...more };
 }
 
 /** Replaces the texts of a finding with the general ones if they can name topics, groups or principals. */
-export function redacted({ group, ...found }: Finding): Finding {
+export function redacted({ group, withoutLag, ...found }: Finding): Finding {
   const ofOtherVersion = { ...causes.unknown, summary: `A node reports ${found.cause}`, isSensitive: true };
   const { summary, advice, isSensitive }: CauseDescription = causes[found.cause as Cause] ?? ofOtherVersion;
-  return isSensitive ? { ...found, problem: `${summary}.`, remedy: advice } : { ...found, group };
+  return isSensitive ? { ...found, problem: `${summary}.`, remedy: advice } : { ...found, group, withoutLag };
 }

@@ -108,7 +108,11 @@ function lagFinding(report: GroupReport, stallMs: number, blockages: readonly Bl
   if (members === 0) {
     // Consumers that assign their own partitions commit without being members.
     if (stalled.length === 0) return slowFinding(report);
-    return finding('group-without-members', `Group ${group} has no members and ${lagText(report)}.`, { group });
+    const withoutLag = `Group ${group} has unconsumed records but no members.`;
+    return finding('group-without-members', `Group ${group} has no members and ${lagText(report)}.`, {
+      group,
+      withoutLag,
+    });
   }
   const blockage = blockages.find(({ partition, lastStableOffset }) => {
     const offset = lagging.find((one) => one.partition === partition)?.offset ?? -1;
@@ -125,12 +129,12 @@ function lagFinding(report: GroupReport, stallMs: number, blockages: readonly Bl
   const { partition, offset, stalledMs, member, lag } = worst;
   const owner = member === undefined ? 'No member is assigned to it' : `It is assigned to ${member}`;
   const position = offset < 0 ? 'committed no offset' : `been at offset ${offset}`;
-  const problem =
-    `Group ${group} has ${position} of ${partition} for ${duration(stalledMs)}, with a lag of ` +
-    `${counted(lag, 'record')}. ${owner}.`;
-  if (member !== undefined) return finding('group-stalled', problem, { group });
+  const stall = `Group ${group} has ${position} of ${partition} for ${duration(stalledMs)}`;
+  const problem = `${stall}, with a lag of ${counted(lag, 'record')}. ${owner}.`;
+  const about = { group, withoutLag: `${stall}. ${owner}.` };
+  if (member !== undefined) return finding('group-stalled', problem, about);
   const remedy = 'Subscribe a consumer to the topic if the group still needs it.';
-  return slowFinding(report) ?? { ...finding('group-stalled', problem, { group, remedy }), severity: 'info' };
+  return slowFinding(report) ?? { ...finding('group-stalled', problem, { ...about, remedy }), severity: 'info' };
 }
 
 /** This is only a note, because a consumer that is stuck at its first record looks like one that never commits. */
@@ -143,8 +147,10 @@ function uncommittedFinding(report: GroupReport, stallMs: number): Finding | und
 function slowFinding(report: GroupReport): Finding | undefined {
   const slow = report.lagging.find(({ isMemberSlow }) => isMemberSlow);
   if (slow === undefined) return undefined;
-  const progress = `${slow.member ?? 'its consumer'} commits progress, but the group has ${lagText(report)}`;
-  return finding('group-slow', `Group ${report.groupId} is slow: ${progress}.`, { group: report.groupId });
+  const { groupId: group } = report;
+  const progress = `Group ${group} is slow: ${slow.member ?? 'its consumer'} commits progress`;
+  const withoutLag = `${progress}, but does not keep up.`;
+  return finding('group-slow', `${progress}, but the group has ${lagText(report)}.`, { group, withoutLag });
 }
 
 function lagText({ lag, lagMs, lagging }: GroupReport): string {

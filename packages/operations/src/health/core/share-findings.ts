@@ -37,7 +37,8 @@ function deadLetterFinding(group: string, partitions: readonly SharePartitionRep
 
 function unattendedFinding({ groupId: group, lag }: UnattendedShareGroup): Finding {
   const problem = `Share group ${group} has no members and a lag of ${counted(lag, 'record')}.`;
-  return finding('group-without-members', problem, { group });
+  const withoutLag = `Share group ${group} has unconsumed records but no members.`;
+  return finding('group-without-members', problem, { group, withoutLag });
 }
 
 function queueFindings(report: QueueReport, stallMs: number): Finding[] {

@@ -1,7 +1,7 @@
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { apiByKey, ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { changeFilterOf, describeRequest, outcomeOf } from './admin-requests.ts';
+import { changeFilterOf, describeRequest, isRetried, outcomeOf } from './admin-requests.ts';
 
 test('the administrative APIs are audited, and no others', () => {
   const names = Array.from({ length: 1100 }, (_, key) => apiByKey(key)?.name ?? '');
@@ -73,4 +73,15 @@ test('a partly rejected request is described with only the values that were appl
   expect(describeRequest(request, emptyMetadataImage, outcome)).toMatchObject({
     topics: ['5', '(hidden)', '(hidden)', '(hidden)'].map((value) => ({ configs: [{ value }] })),
   });
+});
+
+test.each([
+  ['AlterQueue', [ErrorCode.NOT_LEADER_OR_FOLLOWER], true],
+  ['AlterQueue', [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], true],
+  ['DeleteGroups', [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS], true],
+  ['DeleteGroups', [ErrorCode.NOT_COORDINATOR, ErrorCode.GROUP_AUTHORIZATION_FAILED], false],
+  ['DeleteGroups', [ErrorCode.NOT_COORDINATOR, ErrorCode.NONE], false],
+  ['DeleteTopics', [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION], false],
+])('%s with the error codes %j is retried: %s', (api, codes, expected) => {
+  expect(isRetried(api, outcomeOf({ results: codes.map((errorCode) => ({ errorCode })) }))).toBe(expected);
 });

@@ -24,6 +24,7 @@ type RequestItem = Partial<{ resourceType: number; topicId: string; name: string
 
 interface Outcome {
   readonly errors: readonly string[];
+  readonly errorCodes: ReadonlySet<number>;
   readonly isApplied: boolean;
   /** By resource name, whether all of its results succeeded. */
   readonly succeeded: ReadonlyMap<string | undefined, boolean>;
@@ -111,6 +112,7 @@ function nameOf(item: unknown): string | undefined {
 /** Returns a response's first error codes, and whether any item succeeded. Error messages could quote a secret. */
 export function outcomeOf(response: Fields): Outcome {
   const errors = new Set<string>();
+  const errorCodes = new Set<number>();
   const succeeded = new Map<string | undefined, boolean>();
   let isApplied = false;
   /** Returns true if the item or one of its children has an error code. Only the innermost codes prove a success. */
@@ -121,10 +123,34 @@ export function outcomeOf(response: Fields): Outcome {
     const { errorCode } = item;
     if (typeof errorCode !== 'number') return hasResults;
     if (name !== undefined) succeeded.set(name, errorCode === ErrorCode.NONE && succeeded.get(name) !== false);
+    if (errorCode !== ErrorCode.NONE) errorCodes.add(errorCode);
     if (errorCode === ErrorCode.NONE) isApplied ||= !hasResults;
     else if (errors.size < maxNames) errors.add(name ? `${name}: ${errorName(errorCode)}` : errorName(errorCode));
     return true;
   };
   visit(response);
-  return { errors: [...errors], isApplied, succeeded };
+  return { errors: [...errors], errorCodes, isApplied, succeeded };
+}
+
+/** Kafka also calls other errors retriable, such as an unknown topic, but admin clients report those to the caller. */
+const temporaryErrors: ReadonlySet<number> = new Set([
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.LEADER_NOT_AVAILABLE,
+  ErrorCode.NOT_CONTROLLER,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+]);
+
+/** Returns true if nothing was applied and the client retries the request, so that the change has not failed yet. */
+export function isRetried(api: string, { errorCodes, isApplied }: Outcome): boolean {
+  // A client sends AlterQueue only for a queue in its metadata, which can be ahead of the leader's.
+  const isNewQueue = (code: number): boolean => api === 'AlterQueue' && code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  return (
+    !isApplied && errorCodes.size > 0 && [...errorCodes].every((code) => temporaryErrors.has(code) || isNewQueue(code))
+  );
 }

@@ -14,7 +14,7 @@ test.each([
     const partitions = [waiting, { ...waiting, partition: 1, ...change }];
     return laggingPartitions({ groupId: 'g', partitions, uncommitted: [] }, 30_000, unchanged, now)[0];
   };
-  expect(observe(0, {})).toMatchObject({ stalledMs: 0, isMemberSlow: false });
+  expect(observe(0, { lagMs: other.lagMs })).toMatchObject({ stalledMs: 0, isMemberSlow: false });
   expect(observe(40_000, other)).toMatchObject({ partition: 't-0', stalledMs: 40_000, isMemberSlow });
 });
 
@@ -32,4 +32,43 @@ test.each([
     return laggingPartitions({ groupId: 'g', partitions, uncommitted }, 30_000, unchanged, round * 40_000);
   });
   expect(rounds.at(-1)).toMatchObject(expected);
+});
+
+/** Observes one member every five seconds, and returns the seconds at which a partition counts as stalled. */
+function stalledSeconds(stateAt: (second: number) => { offset: number; lag: number; lagMs: number }[]): number[] {
+  const unchanged = new UnchangedSince();
+  const seconds = Array.from({ length: 25 }, (_, round) => 5 * round);
+  return seconds.filter((second) => {
+    unchanged.nextRound();
+    const common = { groupId: 'g', topic: 't', member: undefined };
+    const partitions = stateAt(second).map((state, partition) => ({ ...common, partition, ...state }));
+    const lagging = laggingPartitions({ groupId: 'g', partitions, uncommitted: [] }, 30_000, unchanged, second * 1000);
+    return lagging.some(({ stalledMs, isMemberSlow }) => stalledMs >= 30_000 && !isMemberSlow);
+  });
+}
+
+const waitingAt = (second: number) => ({ offset: 0, lag: 500, lagMs: second * 1000 });
+
+test('a consumer that works through a new backlog, one partition at a time, is never stalled', () => {
+  const committed = (second: number, start: number): number => Math.max(0, Math.min(50, second - start));
+  const partitionAt = (second: number, start: number) => {
+    const offset = committed(second - (second % 10), start);
+    return { offset, lag: 50 - offset, lagMs: offset === 50 ? 0 : second * 1000 };
+  };
+  expect(stalledSeconds((second) => [0, 50, 100].map((start) => partitionAt(second, start)))).toEqual([]);
+});
+
+test('a consumer that is slower than its producer is not stalled while a partition waits', () => {
+  const advancing = (second: number) => ({ offset: second, lag: 2 * second + 2, lagMs: second * 700 });
+  expect(stalledSeconds((second) => [waitingAt(second), advancing(second)])).toEqual([]);
+});
+
+test('a slow consumer that stops is stalled after health.stall.ms', () => {
+  const stopping = (second: number) => ({ ...waitingAt(second), offset: Math.min(second, 60) });
+  expect(stalledSeconds((second) => [waitingAt(second), stopping(second)])[0]).toBe(90);
+});
+
+test('a partition is stalled if its consumer keeps up with the others', () => {
+  const current = (second: number) => ({ offset: second, lag: 5, lagMs: 5000 });
+  expect(stalledSeconds((second) => [waitingAt(second), current(second)])[0]).toBe(30);
 });

@@ -27,6 +27,7 @@ export function laggingPartitions(
     return { topic, partition, member, offset: -1, lag: committedTopics.has(topic) ? end - start : 0, lagMs: 0 };
   });
   const slowMembers = new Set<string | undefined>();
+  const busyMembers = busyMembersOf({ groupId, partitions }, stallMs, unchanged, now);
   const observed = [...partitions, ...awaited].flatMap(({ lag = 0, lagMs = 0, offset, member, ...one }) => {
     if (lag <= 0) return [];
     const partition = `${one.topic}-${one.partition}`;
@@ -35,6 +36,7 @@ export function laggingPartitions(
     const stalledMs = unchanged.observe(`offset ${partition} ${groupId}`, `${offset} ${member?.memberId}`, now);
     // The records of a consumer that has just stopped also grow old, so use their age at its last commit.
     if (stalledMs < stallMs && Math.min(laggingMs, lagMs - stalledMs) >= stallMs) slowMembers.add(member?.memberId);
+    if (stalledMs >= stallMs && busyMembers.has(member?.memberId)) slowMembers.add(member?.memberId);
     return [{ partition, offset, lag, stalledMs, member }];
   });
   const rank = ({ lag, isMemberSlow, stalledMs }: Lagging): number =>
@@ -42,4 +44,27 @@ export function laggingPartitions(
   return observed
     .map((one) => ({ ...one, isMemberSlow: slowMembers.has(one.member?.memberId) }))
     .toSorted((a, b) => rank(b) - rank(a));
+}
+
+/**
+ * Returns the members that have committed old records within `stallMs`, even in a partition that they have finished
+ * since. A record is old at half of `stallMs`: when a waiting partition reaches the limit, its member is still at
+ * records that are newer than the waiting ones.
+ */
+function busyMembersOf(
+  { groupId, partitions }: Pick<GroupLag, 'groupId' | 'partitions'>,
+  stallMs: Millis,
+  unchanged: UnchangedSince,
+  now: Millis,
+): Set<string | undefined> {
+  const busy = new Set<string | undefined>();
+  for (const [memberId, owned] of Map.groupBy(partitions, ({ member }) => member?.memberId)) {
+    const advanced = owned.filter(({ topic, partition, offset, lagMs = 0 }) => {
+      const oldOffset = lagMs >= stallMs / 2 ? offset : Infinity;
+      return offset > (unchanged.previous(`old ${topic}-${partition} ${groupId}`, oldOffset) ?? Infinity);
+    });
+    const idleMs = unchanged.sinceLast(`busy ${memberId} ${groupId}`, { hasHappened: advanced.length > 0 }, now);
+    if (idleMs < stallMs) busy.add(memberId);
+  }
+  return busy;
 }

@@ -24,6 +24,20 @@ export class UnchangedSince {
     return now - seen.since;
   }
 
+  /** Records a value and returns that of the previous round. */
+  previous(key: string, value: number): number | undefined {
+    this.#current.set(key, { value, since: 0 });
+    return this.#previous.get(key)?.value as number | undefined;
+  }
+
+  /** Returns the time since the latest round in which something happened, or infinity if there was none. */
+  sinceLast(key: string, { hasHappened }: { readonly hasHappened: boolean }, now: Millis): Millis {
+    const seen = hasHappened ? { value: true, since: now } : this.#previous.get(key);
+    if (seen === undefined) return Infinity;
+    this.#current.set(key, seen);
+    return now - seen.since;
+  }
+
   /** Returns the value from the first of the consecutive rounds that observed the key. */
   first(key: string, value: number): number {
     const seen = this.#previous.get(key) ?? { value, since: 0 };
