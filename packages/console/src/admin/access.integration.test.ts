@@ -39,6 +39,7 @@ interface Route {
 
 const acl = { principal: 'User:bob', permission: 'ALLOW', operation: 'READ', host: '*' };
 const aclChange = { acls: [{ ...acl, resourceType: 'TOPIC', patternType: 'LITERAL', resourceName: 'orders' }] };
+const intSchema = { schemaType: 'AVRO', schema: '"int"' };
 const alterCluster: Need = ['ALTER', 'CLUSTER'];
 
 const table: readonly Route[] = [
@@ -114,6 +115,19 @@ const table: readonly Route[] = [
   { route: 'GET /topics', url: '/topics', needs: ['DESCRIBE', 'TOPIC'], isList: true },
   { route: 'GET /groups', url: '/groups', needs: ['DESCRIBE', 'GROUP'], isList: true },
   { route: 'GET /subjects/:subject', url: '/subjects/orders-value', needs: ['DESCRIBE', 'TOPIC'] },
+  { route: 'GET /subjects/:subject/example', url: '/subjects/orders-value/example', needs: ['DESCRIBE', 'TOPIC'] },
+  {
+    route: 'POST /subjects/:subject/compatibility',
+    url: '/subjects/orders-value/compatibility',
+    body: intSchema,
+    needs: ['DESCRIBE', 'TOPIC'],
+  },
+  {
+    route: 'POST /subjects/:subject/versions',
+    url: '/subjects/orders-value/versions',
+    body: intSchema,
+    needs: ['WRITE', 'TOPIC'],
+  },
   { route: 'GET /groups/:group', url: '/groups/orders', needs: ['DESCRIBE', 'GROUP'] },
   {
     route: 'DELETE /groups/:group',
@@ -153,6 +167,14 @@ const table: readonly Route[] = [
     needs: ['ALTER', 'TOPIC'],
     status: 404,
   },
+  {
+    route: 'DELETE /topics/:topic/records',
+    url: '/topics/ordinary/records',
+    method: 'DELETE',
+    needs: ['DELETE', 'TOPIC'],
+    status: 404,
+  },
+  { route: 'GET /topics/:topic/access', url: '/topics/orders/access', needs: ['DESCRIBE', 'CLUSTER'] },
   { route: 'GET /topics/:topic/configs', url: '/topics/orders/configs', needs: ['DESCRIBE_CONFIGS', 'TOPIC'] },
   {
     route: 'PATCH /topics/:topic/configs',
@@ -317,6 +339,23 @@ test("the preview of a broker's retention names only the topics that the princip
   expect(JSON.parse(await previewWith())).toEqual({
     warnings: ['The change can delete records of topics that you may not describe.'],
   });
+  await app.close();
+});
+
+test('as in Kafka, DELETE on the cluster suffices to delete a topic, but not its records', async () => {
+  const { app } = await start('User:alice', [['ALLOW', 'LITERAL', ['DELETE', 'CLUSTER']]]);
+  const statusOf = async (url: string) => (await app.inject({ method: 'DELETE', url })).statusCode;
+  expect([await statusOf('/topics/ordinary'), await statusOf('/topics/ordinary/records')]).toEqual([404, 403]);
+  await app.close();
+});
+
+test('a submitted schema can refer only to subjects that the principal may describe', async () => {
+  const { app } = await start('User:alice', [['ALLOW', 'LITERAL', ['WRITE', 'TOPIC']]]);
+  const payload = { ...intSchema, references: [{ name: 'Wage', subject: 'wages-value', version: 1 }] };
+  for (const action of ['compatibility', 'versions']) {
+    const response = await app.inject({ method: 'POST', url: `/subjects/orders-value/${action}`, payload });
+    expect(response.json()).toMatchObject({ status: 403, detail: expect.stringContaining('--topic wages') });
+  }
   await app.close();
 });
 

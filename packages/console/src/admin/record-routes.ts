@@ -14,7 +14,6 @@ import {
   WrittenRecord,
 } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
-import { DecoderThread } from '../decoders/decoder-thread.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
 import { readRecord, readRecords } from '../records/record-search.ts';
 import { LiveRecords } from './live-records.ts';
@@ -35,13 +34,11 @@ const expired = { title: 'AUTHENTICATION_FAILED', status: 401, detail: 'The cred
 const maxResentHeaders = 1000;
 
 export function addRecordRoutes(app: FastifyInstance, context: AdminContext): void {
-  const thread = new DecoderThread();
   const decoderOf: RecordContext['decoderOf'] = (request) =>
-    new RecordDecoder(Scheduler.of(context.kafka.cluster.world), thread, context.registryOf(request));
-  app.addHook('onClose', () => thread.close());
+    new RecordDecoder(Scheduler.of(context.kafka.cluster.world), context.decoderThread, context.registryOf(request));
   addReadRoutes(app, { ...context, decoderOf });
   addLiveRoute(app, { ...context, decoderOf });
-  addWriteRoutes(app, context, thread);
+  addWriteRoutes(app, context);
 }
 
 function addReadRoutes(app: FastifyInstance, { kafka, decoderOf, limited }: RecordContext): void {
@@ -110,8 +107,8 @@ function addLiveRoute(app: FastifyInstance, { kafka, decoderOf, callerOf, viewer
   );
 }
 
-function addWriteRoutes(app: FastifyInstance, context: AdminContext, thread: DecoderThread): void {
-  const { kafka, viewerOf, registryOf, limited } = context;
+function addWriteRoutes(app: FastifyInstance, context: AdminContext): void {
+  const { kafka, decoderThread, viewerOf, registryOf, limited } = context;
   /** Encodes a key or value with the latest schema of its subject. Without a subject, the text is written as is. */
   async function encode(request: FastifyRequest<OfTopic & { Body: NewRecord }>, part: 'key' | 'value') {
     const { params, body } = request;
@@ -127,7 +124,7 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext, thread: Dec
         throw new RequestError(503, 'SCHEMA_REGISTRY_UNAVAILABLE', `${error.message}. ${fix}`);
       });
     if (schema === undefined) return json;
-    const encoded = await thread.encode({ schema, json, message: body[`${part}Message`] || undefined });
+    const encoded = await decoderThread.encode({ schema, json, message: body[`${part}Message`] || undefined });
     if (!('error' in encoded)) return Buffer.from(encoded);
     const detail = `Cannot encode the ${part} with the latest schema of ${subject}: ${encoded.error}`;
     throw new RequestError(400, 'INVALID_RECORD', detail);

@@ -4,10 +4,12 @@
  */
 import type { Kafka } from '@tidelog/client';
 import type { RemoteLogLookup } from '@tidelog/operations';
+import type { Authorizer } from '@tidelog/security';
 import type { FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import { Type, type TObject, type TSchema } from 'typebox';
 import type { ClusterEvent } from '../api/events.ts';
 import { Problem } from '../api/problem.ts';
+import type { DecoderThread } from '../decoders/decoder-thread.ts';
 import type { SchemaRegistry } from '../decoders/schema-registry.ts';
 import type { BrokerChanges } from '../worker/messages.ts';
 import type { BrokerEvents } from './broker-events.ts';
@@ -43,10 +45,12 @@ interface ApiCaller {
 /** The dependencies of the route handlers. */
 export interface AdminContext {
   readonly kafka: Kafka;
+  readonly authorizer: Authorizer;
   readonly traffic: Traffic;
   readonly state: BrokerState;
   readonly health: ClusterHealth;
   readonly brokerEvents: BrokerEvents;
+  readonly decoderThread: DecoderThread;
   /** Runs a read within the limits on concurrent searches. The signal aborts when the client disconnects. */
   readonly limited: <T>(reply: FastifyReply, read: (signal: AbortSignal) => Promise<T>) => Promise<T>;
   readonly callerOf: (request: FastifyRequest) => ApiCaller;
@@ -55,7 +59,7 @@ export interface AdminContext {
   readonly registryOf: (request: FastifyRequest) => SchemaRegistry | undefined;
 }
 
-export interface RouteSpec {
+export interface RouteSpec extends Pick<Permission, 'isGrantedOnCluster'> {
   readonly summary: string;
   /** The required operation and resource type, such as `DESCRIBE TOPIC`. */
   readonly needs: `${Permission['operation']} ${Permission['on']}` | 'nothing';
@@ -85,7 +89,8 @@ export function describe(spec: RouteSpec): RouteShorthandOptions {
     ...(querystring && { querystring }),
     response: { [status]: content, default: Problem },
   };
-  return { config: { needs: needs === 'nothing' ? needs : { operation, on }, audit }, schema };
+  const permission = { operation, on, isGrantedOnCluster: spec.isGrantedOnCluster };
+  return { config: { needs: needs === 'nothing' ? needs : permission, audit }, schema };
 }
 
 export const emptyResponse: TObject = Type.Object({});

@@ -19,6 +19,7 @@ import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { EventPage, EventQuery, type ClusterEvent } from '../api/events.ts';
 import { topicOfSubject } from '../core/schema-text.ts';
+import { DecoderThread } from '../decoders/decoder-thread.ts';
 import { SchemaRegistry, type SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 import { SearchLimiter } from '../records/search-limiter.ts';
 import type { BuiltInRegistry } from '../worker/messages.ts';
@@ -70,9 +71,11 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const external = schemaRegistry && new SchemaRegistry(schemaRegistry);
   const registryOf: AdminContext['registryOf'] = (request) => {
     const viewer = viewerOf(request).context;
-    return external ?? (builtInRegistry && new SchemaRegistry((url) => builtInRegistry(url, viewer)));
+    return external ?? (builtInRegistry && new SchemaRegistry((url, body) => builtInRegistry(url, viewer, body)));
   };
-  const context = { ...options, traffic, brokerEvents, limited, viewerOf, registryOf };
+  const decoderThread = new DecoderThread();
+  app.addHook('onClose', () => decoderThread.close());
+  const context = { ...options, decoderThread, traffic, brokerEvents, limited, viewerOf, registryOf };
   app.addHook('onReady', async () => traffic.sampleWhileIdle(options.idleIntervalMs ?? 0));
   app.addHook('onClose', async () => traffic.close());
   // Handlers already return values that match the response schemas, so use JSON.stringify instead of Fastify's

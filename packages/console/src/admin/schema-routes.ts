@@ -1,12 +1,20 @@
 /**
- * Admin API routes that browse the schema registry. They check the user's ACLs themselves, because an external registry
+ * Admin API routes for the schema registry. They check the user's ACLs themselves, because an external registry
  * sees only the console's credentials.
  */
 import { count } from '@tidelog/operations/views';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import { RequestError } from '../api/request-error.ts';
-import { SubjectPage, SubjectQuery, SubjectView } from '../api/schemas.ts';
+import {
+  Compatibility,
+  ExampleRecord,
+  NewSchema,
+  RegisteredVersion,
+  SubjectPage,
+  SubjectQuery,
+  SubjectView,
+} from '../api/schemas.ts';
 import { topicOfSubject } from '../core/schema-text.ts';
 import type { SchemaRegistry } from '../decoders/schema-registry.ts';
 import { describe, type AdminContext } from './route.ts';
@@ -18,19 +26,33 @@ type VersionName = { readonly subject: string; readonly version?: number };
 const maxSubjects = 50;
 const concurrentSubjects = 5;
 
-export function addSchemaRoutes(app: FastifyInstance, { registryOf, viewerOf, limited }: AdminContext): void {
+interface OfSubject {
+  Params: { subject: string };
+}
+
+interface SchemaContext extends AdminContext {
+  readonly requireRegistry: (request: FastifyRequest) => SchemaRegistry;
+}
+
+export function addSchemaRoutes(app: FastifyInstance, context: AdminContext): void {
   const requireRegistry = (request: FastifyRequest): SchemaRegistry => {
-    const registry = registryOf(request);
+    const registry = context.registryOf(request);
     if (registry !== undefined) return registry;
     const fix = 'Set schema.registry.listeners to enable it, or admin.schema.registry.url to use an external one.';
     throw new RequestError(404, 'SCHEMA_REGISTRY_DISABLED', `The schema registry is disabled on this broker. ${fix}`);
   };
+  addReadRoutes(app, { ...context, requireRegistry });
+  addRegistrationRoutes(app, { ...context, requireRegistry });
+}
+
+function addReadRoutes(app: FastifyInstance, context: SchemaContext): void {
+  const { requireRegistry, decoderThread, viewerOf, limited } = context;
   app.get<{ Querystring: SubjectQuery }>(
     '/subjects',
     describe({ summary: 'List or search subjects', needs: 'nothing', query: SubjectQuery, response: SubjectPage }),
     (request, reply) => limited(reply, () => listSubjects(requireRegistry(request), viewerOf(request), request.query)),
   );
-  app.get<{ Params: { subject: string }; Querystring: { version?: number } }>(
+  app.get<OfSubject & { Querystring: { version?: number } }>(
     '/subjects/:subject',
     describe({
       summary: 'Get a version of a subject',
@@ -45,6 +67,83 @@ export function addSchemaRoutes(app: FastifyInstance, { registryOf, viewerOf, li
         return { ...view, versions: await registry.read(`subjects/${encodeURIComponent(subject)}/versions`) };
       }),
   );
+  app.get<OfSubject>(
+    '/subjects/:subject/example',
+    describe({
+      summary: "Get an example of a subject's latest schema",
+      needs: 'DESCRIBE TOPIC',
+      response: ExampleRecord,
+    }),
+    (request, reply) =>
+      limited(reply, async (): Promise<ExampleRecord> => {
+        const { subject } = request.params;
+        const schema = await requireRegistry(request).latest(subject);
+        if (schema === undefined) throw new RequestError(404, 'SCHEMA_NOT_FOUND', `Subject ${subject} does not exist`);
+        const example = await decoderThread.example(schema);
+        if ('error' in example) throw new RequestError(422, 'SCHEMA_UNREADABLE', example.error);
+        return example;
+      }),
+  );
+}
+
+function addRegistrationRoutes(app: FastifyInstance, { requireRegistry, viewerOf, limited }: SchemaContext): void {
+  type Submission = OfSubject & { Body: NewSchema };
+  const checkReferences = (request: FastifyRequest<Submission>): void => {
+    for (const { subject } of request.body.references ?? []) {
+      const problem = viewerOf(request).reject({ operation: 'DESCRIBE', on: 'TOPIC' }, topicOfSubject(subject));
+      if (problem !== undefined) throw new RequestError(problem.status, problem.title, problem.detail);
+    }
+  };
+  app.post<Submission>(
+    '/subjects/:subject/compatibility',
+    describe({
+      summary: 'Check whether a schema is compatible with a subject',
+      needs: 'DESCRIBE TOPIC',
+      audit: 'never',
+      body: NewSchema,
+      response: Compatibility,
+    }),
+    (request, reply) => {
+      checkReferences(request);
+      return limited(reply, () => checkCompatibility(requireRegistry(request), request.params.subject, request.body));
+    },
+  );
+  app.post<Submission>(
+    '/subjects/:subject/versions',
+    describe({
+      summary: 'Register a schema, unless the subject already has it',
+      needs: 'WRITE TOPIC',
+      body: NewSchema,
+      response: RegisteredVersion,
+    }),
+    (request, reply) => {
+      checkReferences(request);
+      return limited(reply, async (): Promise<RegisteredVersion> => {
+        const registry = requireRegistry(request);
+        const path = `subjects/${encodeURIComponent(request.params.subject)}`;
+        await registry.post(`${path}/versions`, request.body);
+        const { version, id } = await registry.post<RegisteredVersion>(path, request.body);
+        return { version, id };
+      });
+    },
+  );
+}
+
+async function checkCompatibility(
+  registry: SchemaRegistry,
+  subject: string,
+  schema: NewSchema,
+): Promise<Compatibility> {
+  const path = `compatibility/subjects/${encodeURIComponent(subject)}/versions?verbose=true`;
+  try {
+    const verdict = await registry.post<{ is_compatible: boolean; messages?: string[] }>(path, schema);
+    return { isCompatible: verdict.is_compatible, messages: verdict.messages ?? [] };
+  } catch (error) {
+    // Some external registries reject the check for a subject that has no versions.
+    const isNotFound = error instanceof RequestError && error.statusCode === 404;
+    if (!isNotFound || (await registry.latest(subject)) !== undefined) throw error;
+    return { isCompatible: true, messages: [] };
+  }
 }
 
 async function listSubjects(registry: SchemaRegistry, viewer: Viewer, query: SubjectQuery): Promise<SubjectPage> {

@@ -1,16 +1,31 @@
 /** Admin API routes for ACLs, SCRAM users and client quotas. Each requires the same permission as its Kafka API. */
-import { KafkaError, type Admin, type QuotaChange } from '@tidelog/client';
+import { KafkaError, type Acl, type AclFilter, type Admin, type QuotaChange } from '@tidelog/client';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
-import { AclChange, AclPage, AclQuery, NewCredential, QuotaView, UserView } from '../api/security.ts';
+import { AclChange, AclPage, AclQuery, NewCredential, QuotaView, TopicAccessView, UserView } from '../api/security.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
+import { principalsOfTopic } from './topic-access.ts';
 
 const maxShownAcls = 1000;
 const alterCluster = { needs: 'ALTER CLUSTER', response: emptyResponse } as const;
 
-export function addSecurityRoutes(app: FastifyInstance, { kafka: { admin } }: AdminContext): void {
+export function addSecurityRoutes(app: FastifyInstance, { kafka: { admin }, authorizer }: AdminContext): void {
   addAclRoutes(app, admin);
   addUserRoutes(app, admin);
+  app.get<{ Params: { topic: string } }>(
+    '/topics/:topic/access',
+    describe({
+      summary: 'List the principals that can use a topic',
+      needs: 'DESCRIBE CLUSTER',
+      response: TopicAccessView,
+    }),
+    async ({ params: { topic } }): Promise<TopicAccessView> => {
+      const all = await describeAcls(admin, { resourceType: 'TOPIC', resourceName: topic, patternType: 'MATCH' });
+      const acls = (all ?? []).slice(0, maxShownAcls);
+      const omitted = (all?.length ?? 0) - acls.length;
+      return { isEnabled: all !== undefined, principals: principalsOfTopic(authorizer, topic, acls), acls, omitted };
+    },
+  );
   app.get(
     '/quotas',
     describe({ summary: 'List the client quotas', needs: 'DESCRIBE_CONFIGS CLUSTER', response: Type.Array(QuotaView) }),
@@ -57,11 +72,16 @@ function addAclRoutes(app: FastifyInstance, admin: Admin): void {
   );
 }
 
-async function readAcls(admin: Admin, { text = '' }: AclQuery): Promise<AclPage> {
-  const all = await admin.describeAcls().catch((error: unknown) => {
+/** Returns undefined if the cluster has no authorizer. */
+function describeAcls(admin: Admin, filter?: AclFilter): Promise<Acl[] | undefined> {
+  return admin.describeAcls(filter).catch((error: unknown) => {
     if (error instanceof KafkaError && error.code === 'SECURITY_DISABLED') return undefined;
     throw error;
   });
+}
+
+async function readAcls(admin: Admin, { text = '' }: AclQuery): Promise<AclPage> {
+  const all = await describeAcls(admin);
   const wanted = text.toLowerCase();
   const matches = (all ?? []).filter((acl) => `${acl.principal}\n${acl.resourceName}`.toLowerCase().includes(wanted));
   const byPrincipal = Map.groupBy(matches, ({ principal }) => principal);

@@ -1,5 +1,6 @@
 /** Admin API routes for topics and their configuration. */
-import { readTopic, readTopics, fetchTopic } from '@tidelog/operations';
+import { nestPartitions, settle, type Kafka } from '@tidelog/client';
+import { fetchTopic, partitionsOfTopic, readTopic, readTopics } from '@tidelog/operations';
 import {
   ConfigChanges,
   ConfigPreview,
@@ -11,6 +12,9 @@ import {
 } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
+import { EmptiedTopic } from '../api/records.ts';
+import { RequestError } from '../api/request-error.ts';
+import { compactedTopicText } from '../core/cleanup-policy.ts';
 import { previewConfigs, readConfigs } from './configs.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
@@ -27,7 +31,14 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }:
   );
   app.post<{ Body: NewTopic }>(
     '/topics',
-    describe({ summary: 'Create a topic', needs: 'CREATE TOPIC', body: NewTopic, response: TopicView, status: 201 }),
+    describe({
+      summary: 'Create a topic',
+      needs: 'CREATE TOPIC',
+      isGrantedOnCluster: true,
+      body: NewTopic,
+      response: TopicView,
+      status: 201,
+    }),
     async ({ body }, reply) => {
       const { name, configs: config, ...counts } = body;
       await admin.createTopics({ [name]: { ...counts, config } });
@@ -41,11 +52,21 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }:
   );
   app.delete<OfTopic>(
     '/topics/:topic',
-    describe({ summary: 'Delete a topic and all its records', needs: 'DELETE TOPIC', response: emptyResponse }),
+    describe({
+      summary: 'Delete a topic and all its records',
+      needs: 'DELETE TOPIC',
+      isGrantedOnCluster: true,
+      response: emptyResponse,
+    }),
     async ({ params }) => {
       await admin.deleteTopics([params.topic]);
       return {};
     },
+  );
+  app.delete<OfTopic>(
+    '/topics/:topic/records',
+    describe({ summary: 'Delete all records of a topic', needs: 'DELETE TOPIC', response: EmptiedTopic }),
+    ({ params }) => emptyTopic(kafka, params.topic),
   );
   app.post<OfTopic & { Body: PartitionCount }>(
     '/topics/:topic/partitions',
@@ -55,6 +76,18 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }:
       return await readTopic(kafka, params.topic, state.remoteLogsOf);
     },
   );
+}
+
+/** Sends DeleteRecords for every partition, and changes no setting. */
+async function emptyTopic({ admin, cluster }: Kafka, name: string): Promise<EmptiedTopic> {
+  const partitions = partitionsOfTopic(await fetchTopic(cluster, name));
+  const { failures } = await settle(admin.deleteRecords(nestPartitions(partitions, () => Infinity)));
+  const errors = Object.values(failures);
+  const [first] = errors;
+  if (first === undefined) return { partitions: partitions.length };
+  if (first.code === 'POLICY_VIOLATION') throw new RequestError(409, first.code, compactedTopicText);
+  const progress = `Emptied ${partitions.length - errors.length} of ${partitions.length} partitions`;
+  throw new RequestError(first.retriable ? 503 : 400, first.code, `${progress}. ${first.message}`);
 }
 
 export function addTopicConfigRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {

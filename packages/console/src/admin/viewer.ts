@@ -26,6 +26,8 @@ export interface AdminIdentity {
 export interface Permission {
   readonly operation: Operation;
   readonly on: 'TOPIC' | 'GROUP' | 'TRANSACTIONAL_ID' | 'CLUSTER';
+  /** True if the same operation on the cluster suffices, as it does for CreateTopics and DeleteTopics. */
+  readonly isGrantedOnCluster?: boolean | undefined;
 }
 
 export class Viewer implements Visibility {
@@ -67,10 +69,9 @@ export class Viewer implements Visibility {
   }
 
   /** Returns a 403 problem details object (RFC 9457) if the principal lacks the permission, and undefined otherwise. */
-  reject({ operation, on }: Permission, name = ''): Problem | undefined {
+  reject({ operation, on, isGrantedOnCluster }: Permission, name = ''): Problem | undefined {
     const resource: Resource = on === 'CLUSTER' ? clusterResource : { type: on, name };
-    const countsOnCluster = operation === 'CREATE' || (operation === 'DELETE' && on === 'TOPIC');
-    if (countsOnCluster && this.may(operation, clusterResource)) return undefined;
+    if (isGrantedOnCluster === true && this.may(operation, clusterResource)) return undefined;
     if (this.#authorizer.authorize(this.#context, operation, resource)) return undefined;
     const option = on === 'CLUSTER' ? '--cluster' : `--${on.toLowerCase().replace('_', '-')} ${shellWord(name)}`;
     const { principal } = this.#context;

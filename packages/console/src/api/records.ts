@@ -123,3 +123,6 @@ export type RecordPart = Shape<typeof RecordPart>;
 
 export const WrittenRecord = Type.Object({ partition: count(), offset: count() });
 export type WrittenRecord = Shape<typeof WrittenRecord>;
+
+export const EmptiedTopic = Type.Object({ partitions: count('The number of partitions that were emptied') });
+export type EmptiedTopic = Shape<typeof EmptiedTopic>;

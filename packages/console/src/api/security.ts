@@ -35,6 +35,20 @@ export const AclPage = Type.Object({
 });
 export type AclPage = Shape<typeof AclPage>;
 
+export const TopicAccessView = Type.Object({
+  isEnabled: AclPage.properties.isEnabled,
+  principals: Type.Array(
+    Type.Object({
+      principal: Type.String({ description: '`User:*` stands for every principal that is not listed' }),
+      host: Type.String({ description: '`*` stands for every host that is not listed for the principal' }),
+      operations: Type.Array(oneOf(aclOperations), { description: 'The operations that the authorizer allows' }),
+    }),
+  ),
+  acls: Type.Array(AclView, { description: 'Up to 1000 of the literal, prefixed and wildcard ACLs of the topic' }),
+  omitted: count('The number of further ACLs, whose principals and hosts may be missing'),
+});
+export type TopicAccessView = Shape<typeof TopicAccessView>;
+
 const mechanism = oneOf(scramMechanisms);
 
 export const UserView = Type.Object({

@@ -6,6 +6,7 @@ import { silentLogger } from '@tidelog/base';
 import { BoundedWorker, workerFile } from '@tidelog/base/worker';
 import { messageOf, type Decoding, type Schema } from './core/decoding.ts';
 import type { EncodeJob, Encoding } from './core/encoding.ts';
+import type { Example } from './core/example.ts';
 import type { DecodeJob, SchemaWorker } from './schema-worker.ts';
 
 const maxMemoryBytes = 256 * 1024 * 1024;
@@ -35,6 +36,11 @@ export class DecoderThread {
   /** Never rejects. */
   encode(job: EncodeJob): Promise<Encoding> {
     return this.#enqueue(job.schema, () => this.#worker.call('encode', job));
+  }
+
+  /** Never rejects. */
+  example(schema: Schema): Promise<Example> {
+    return this.#enqueue(schema, () => this.#worker.call('example', schema));
   }
 
   async close(): Promise<void> {

@@ -14,8 +14,8 @@ export interface SchemaRegistryOptions {
   readonly authorization: string | undefined;
 }
 
-/** Sends a GET request to the built-in registry with the permissions of one user. */
-type BuiltInRegistry = (url: string) => Promise<RegistryResponse>;
+/** Sends a request to the built-in registry with the permissions of one user. It is a POST if it has a body. */
+type BuiltInRegistry = (url: string, body?: string) => Promise<RegistryResponse>;
 
 /** A schema, or the reason why it is unavailable. */
 export type SchemaLookup = Schema | { readonly error: string };
@@ -41,6 +41,7 @@ const formats = new Map<string, Schema['format']>([
 ]);
 
 const timeoutMs = 5000;
+const postTimeoutMs = 30_000;
 const maxSchemaBytes = 1024 * 1024;
 const maxResponseBytes = 8 * 1024 * 1024;
 const maxReferences = 100;
@@ -82,6 +83,22 @@ export class SchemaRegistry {
   /** Returns the response to a GET request. @throws {RequestError} with status 503 if the registry is unavailable. */
   async read<T>(path: string): Promise<T> {
     return (await this.#get(path, startDownload(), maxResponseBytes).catch((error) => this.#reject(error))) as T;
+  }
+
+  /** Returns the response to a POST request. Throws like {@link read}, or with the registry's reason. */
+  async post<T>(path: string, body: object): Promise<T> {
+    try {
+      const response = await this.#fetch(path, AbortSignal.timeout(postTimeoutMs), JSON.stringify(body));
+      if (!this.#isBuiltIn) await checkAccess(response);
+      const { ok, status } = response;
+      const reply = await readJson(response, startDownload(), maxResponseBytes);
+      if (ok) return reply as T;
+      const { message = `HTTP status ${status}` } = reply as { readonly message?: string };
+      if (status >= 500) throw new Error(message);
+      throw new RequestError(status, status === 404 ? 'SCHEMA_NOT_FOUND' : 'SCHEMA_REJECTED', message);
+    } catch (error) {
+      return this.#reject(error);
+    }
   }
 
   /** Returns a subject's latest schema, or undefined if the subject does not exist. Throws like {@link read}. */
@@ -183,36 +200,51 @@ export class SchemaRegistry {
       const { message } = (await response.json()) as { message: string };
       throw status < 500 ? rejection(status, message) : new Error(message);
     }
+    await checkAccess(response);
     if (!ok || body === null) {
       await body?.cancel();
-      if (status === 404) throw rejection(404, `the schema registry has no ${path}`);
-      if (status !== 401 && status !== 403) throw new Error(`HTTP status ${status}`);
-      const fix = 'check admin.schema.registry.basic.auth.user.info or admin.schema.registry.bearer.auth.token';
-      throw rejection(403, `the schema registry denied access with HTTP status ${status}; ${fix}`);
+      throw status === 404 ? rejection(404, `the schema registry has no ${path}`) : new Error(`HTTP status ${status}`);
     }
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of body as AsyncIterable<Uint8Array>) {
-      download.bytes += chunk.length;
-      if (download.bytes > maxBytes) throw rejection(422, `the registry's response is larger than ${maxBytes} bytes`);
-      chunks.push(chunk);
-    }
-    try {
-      return JSON.parse(Buffer.concat(chunks).toString());
-    } catch {
-      // The parser's message would quote the response to console users.
-      throw new Error('the response is not JSON');
-    }
+    return await readJson(response, download, maxBytes);
   }
 
-  async #fetch(path: string, signal: AbortSignal): Promise<Response> {
+  async #fetch(path: string, signal: AbortSignal, body?: string): Promise<Response> {
     if (typeof this.#source === 'function') {
-      const { status, body } = await this.#source(`/${path}`);
-      return new Response(body, { status });
+      const response = await this.#source(`/${path}`, body);
+      return new Response(response.body, { status: response.status });
     }
     const { url, authorization } = this.#source;
-    const headers = { accept: 'application/json', ...(authorization !== undefined && { authorization }) };
+    const headers = {
+      accept: 'application/json',
+      ...(body !== undefined && { 'content-type': 'application/json' }),
+      ...(authorization !== undefined && { authorization }),
+    };
+    const post = body !== undefined && { method: 'POST', body };
     // Reject redirects, so that the broker contacts only the configured server.
-    return await fetch(`${url.replace(/\/+$/, '')}/${path}`, { headers, redirect: 'error', signal });
+    return await fetch(`${url.replace(/\/+$/, '')}/${path}`, { ...post, headers, redirect: 'error', signal });
+  }
+}
+
+/** Throws if an external registry has rejected the console's own credentials. */
+async function checkAccess({ status, body }: Response): Promise<void> {
+  if (status !== 401 && status !== 403) return;
+  await body?.cancel();
+  const fix = 'check admin.schema.registry.basic.auth.user.info or admin.schema.registry.bearer.auth.token';
+  throw rejection(403, `the schema registry denied access with HTTP status ${status}; ${fix}`);
+}
+
+async function readJson({ body }: Response, download: Download, maxBytes: number): Promise<unknown> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    download.bytes += chunk.length;
+    if (download.bytes > maxBytes) throw rejection(422, `the registry's response is larger than ${maxBytes} bytes`);
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString());
+  } catch {
+    // The parser's message would quote the response to console users.
+    throw new Error('the response is not JSON');
   }
 }
 

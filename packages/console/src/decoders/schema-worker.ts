@@ -2,7 +2,8 @@
 import { serveParent } from '@tidelog/base/worker';
 import { messageOf, type Decoding, type PayloadDecoder, type Schema } from './core/decoding.ts';
 import type { EncodeJob, Encoding } from './core/encoding.ts';
-import { payloadDecoderOf } from './core/payload-decoder.ts';
+import type { Example } from './core/example.ts';
+import { payloadDecoderOf } from './payload-decoder.ts';
 
 export interface DecodeJob {
   readonly schema: Schema;
@@ -12,6 +13,7 @@ export interface DecodeJob {
 export interface SchemaWorker {
   decode(job: DecodeJob): Promise<Decoding[]>;
   encode(job: EncodeJob): Promise<Encoding>;
+  example(schema: Schema): Promise<Example>;
 }
 
 /** Limits the parsed schemas that the worker keeps, by the total length of their text. */
@@ -48,4 +50,5 @@ async function run({ schema, payloads }: DecodeJob): Promise<Decoding[]> {
 serveParent((): SchemaWorker => ({
   decode: run,
   encode: async (job) => (await import('./core/encoding.ts')).encode(job),
+  example: async (schema) => (await import('./core/example.ts')).exampleOf(schema),
 }));

@@ -201,7 +201,7 @@ export class BackendProxy {
       historyStart: () => history.since,
       brokerChanges: () => ({ drained: drained(), changedAt: history.changedAt }),
       remoteLogsOf,
-      readRegistry: (url, context) => must(this.#options.builtInRegistry)(url, context),
+      callRegistry: (url, context, body) => must(this.#options.builtInRegistry)(url, context, body),
     } satisfies Partial<BrokerFunctions>;
   }
 

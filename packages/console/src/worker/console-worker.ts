@@ -36,8 +36,8 @@ async function createApp(
 ): Promise<FastifyInstance> {
   const { world, logger, security, authorizer, state } = link;
   const { bootstrap, schemaRegistry, idleIntervalMs } = settings;
-  const readRegistry: BuiltInRegistry = (url, context) => broker.call('readRegistry', url, context);
-  const builtInRegistry = settings.hasBuiltInRegistry ? readRegistry : undefined;
+  const callRegistry: BuiltInRegistry = (url, context, body) => broker.call('callRegistry', url, context, body);
+  const builtInRegistry = settings.hasBuiltInRegistry ? callRegistry : undefined;
   const app = library.fastify({
     bodyLimit: maxBodyBytes,
     // Allows long topic names and group IDs in paths.

@@ -6,8 +6,8 @@ import type { RegistryResponse } from '@tidelog/registry';
 import type { AuthorizationContext, AuthorizerSettings, ClientQuotas } from '@tidelog/security';
 import type { SchemaRegistryOptions } from '../decoders/schema-registry.ts';
 
-/** Serves a GET request of the built-in schema registry with the ACLs of a principal. */
-export type BuiltInRegistry = (url: string, context: AuthorizationContext) => Promise<RegistryResponse>;
+/** Serves a request of the built-in schema registry with the ACLs of a principal: a POST if it has a body, or a GET. */
+export type BuiltInRegistry = (url: string, context: AuthorizationContext, body?: string) => Promise<RegistryResponse>;
 
 export interface WorkerSettings {
   /** The address of this broker. */
@@ -55,7 +55,7 @@ export interface BrokerFunctions {
   historyStart(): Millis;
   brokerChanges(): BrokerChanges;
   remoteLogsOf(topicId: string): ReadonlyMap<number, RemoteLog>;
-  readRegistry: BuiltInRegistry;
+  callRegistry: BuiltInRegistry;
   /** Returns whether the credentials of a request are still valid, and the current version of the ACLs. */
   recheck(requestId: number): { readonly isValid: boolean; readonly aclVersion: number };
   /** Returns undefined unless the request was authenticated with a password. */

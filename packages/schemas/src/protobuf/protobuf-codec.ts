@@ -9,7 +9,7 @@ import { link, wellKnownFiles } from './link.ts';
 import { encodeIndexes, indexesByName, selectName, splitPayload } from './message-indexes.ts';
 import { checkWireTypes, messageOfUrl } from './wire-types.ts';
 
-export { ScalarType } from '@bufbuild/protobuf';
+export { ScalarType, type DescField, type DescMessage } from '@bufbuild/protobuf';
 
 interface ReadOptions {
   readonly useProtoFieldName?: boolean;
@@ -54,6 +54,8 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
     return json;
   }
   return {
+    /** The message that `encode` writes, or the first one if the schema has several. */
+    type: name === undefined ? undefined : registry.getMessage(name),
     read,
     decode: (payload: Buffer): string => stringifyExactJson(read(payload)),
     encode(text: string): Uint8Array {

@@ -51,7 +51,10 @@ export function startConsole(
     maxMemoryBytes: () => settings.current['admin.max.memory.bytes'],
     security,
     schemaRegistry: config.schemaRegistry,
-    builtInRegistry: registry && ((url: string, context: AuthorizationContext) => registry.browse(url, context)),
+    builtInRegistry:
+      registry &&
+      ((url: string, context: AuthorizationContext, body?: string) =>
+        body === undefined ? registry.browse(url, context) : registry.handle({ method: 'POST', url, body }, context)),
     idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],
   };
   const address = isWildcard ? '127.0.0.1' : host.includes(':') ? `[${host}]` : host;

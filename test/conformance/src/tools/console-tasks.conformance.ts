@@ -172,4 +172,106 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await open(eve, 'groups/billing');
     await eve.getByText('User:eve is not authorized').waitFor();
   });
+
+  test('registers schema versions after a compatibility check, and starts a record from the schema', async () => {
+    await kafka.admin.createTopics({ bills: {} });
+    await allow('alice', 'bills', 'READ', 'WRITE');
+    const check = async (page: Page, ...fields: object[]): Promise<void> => {
+      const schema = { type: 'record', name: 'Bill', fields: [{ name: 'total', type: 'int' }, ...fields] };
+      await page.getByRole('textbox', { name: 'Schema' }).fill(JSON.stringify(schema));
+      expect(await button(page, 'Register').isDisabled()).toBe(true);
+      await button(page, 'Check compatibility').click();
+    };
+    await open(alice, 'topics/bills/schemas');
+    await button(alice, 'New schema').click();
+    await check(alice);
+    await alice.getByText('Compatible', { exact: true }).waitFor();
+    await checkLayout(alice);
+    await button(alice, 'Register').click();
+    await button(alice, 'New version').click();
+    await check(alice, { name: 'note', type: 'string' });
+    await alice.getByText('The schema is incompatible').waitFor();
+    expect(await button(alice, 'Register').isDisabled()).toBe(true);
+    await checkLayout(alice);
+    await check(alice, { name: 'note', type: 'string', default: '' });
+    await button(alice, 'Register').click();
+    await alice.getByText('Version 2, schema ID').waitFor();
+
+    await open(eve, 'schemas/bills-value');
+    await button(eve, 'New version').click();
+    await check(eve);
+    await button(eve, 'Register').click();
+    await eve.getByText('--operation WRITE --topic bills').waitFor();
+
+    const produceExample = async (page: Page): Promise<void> => {
+      await open(page, 'topics/bills');
+      await button(page, 'Produce record').click();
+      await button(page, 'Start from schema').click();
+      await expect.poll(() => page.locator('textarea').inputValue(), patiently).toContain('"note": ""');
+      await button(page, 'Produce').click();
+    };
+    await produceExample(eve);
+    await eve.getByText('User:eve is not authorized').waitFor();
+    await produceExample(alice);
+    await alice.getByText('{"total":0,"note":""}').waitFor();
+    await checkLayout(alice);
+  });
+
+  test('empties a topic, and explains why a compacted topic cannot be emptied', async () => {
+    await kafka.admin.createTopics({ scratch: { partitions: 2 }, prices: { config: { 'cleanup.policy': 'compact' } } });
+    await kafka.producer().send(
+      'scratch',
+      [0, 1].map((partition) => ({ value: 'x', partition })),
+    );
+    await allow('alice', 'scratch', 'READ', 'DELETE', 'DESCRIBE_CONFIGS');
+    await allow('alice', 'prices', 'DELETE');
+    const starts = async () =>
+      (await kafka.admin.listOffsets({ scratch: { 0: 'earliest', 1: 'earliest' } }))['scratch'];
+    const empty = async (page: Page, topic: string): Promise<void> => {
+      await open(page, `topics/${topic}/settings`);
+      await button(page, 'Empty topic').click();
+      await page.getByLabel('Type the name').fill(topic);
+      await checkLayout(page);
+      await page.getByLabel('Type the name').press('Enter');
+    };
+    await empty(eve, 'scratch');
+    await eve.getByText('--operation DELETE --topic scratch').waitFor();
+    expect(await starts()).toEqual({ 0: 0, 1: 0 });
+    await empty(alice, 'scratch');
+    await alice.getByText('No records yet').waitFor();
+    expect(await starts()).toEqual({ 0: 1, 1: 1 });
+    // Eve can read the policy. Alice cannot, and gets the explanation from the broker's response.
+    await open(eve, 'topics/prices/settings');
+    await button(eve, 'Empty topic').click();
+    await eve.getByText('cleanup.policy=compact cannot be emptied').waitFor();
+    await checkLayout(eve);
+    await empty(alice, 'prices');
+    await alice.getByText('cleanup.policy=compact cannot be emptied').waitFor();
+  });
+
+  test('shows which principals can use a topic', async () => {
+    await kafka.admin.createTopics({ 'pay.cards': {} });
+    const topic = { resourceType: 'TOPIC', resourceName: 'pay.cards' } as const;
+    await kafka.admin.createAcls([
+      { ...topic, principal: 'User:shop', operation: 'WRITE', resourceName: 'pay.', patternType: 'PREFIXED' },
+      { ...topic, principal: 'User:shop', operation: 'READ', host: '10.0.0.7' },
+      { ...topic, principal: 'User:eve', operation: 'READ', permission: 'DENY' },
+      { ...topic, principal: 'User:other', operation: 'READ', resourceName: 'pay.cash' },
+    ]);
+    await allow('alice', 'pay.cards', 'READ');
+    await allow('alice', undefined, 'DESCRIBE');
+    await open(alice, 'topics/pay.cards/access');
+    const rows = alice.getByRole('table', { name: 'Principals' }).locator('tbody tr');
+    await rows.first().waitFor();
+    expect((await rows.allInnerTexts()).map((text) => text.replaceAll(/\s+/g, ' ').trim())).toEqual([
+      'User:alice any Allowed Denied Describe',
+      'User:eve any Denied Denied Describe, Describe configs',
+      'User:shop any Denied Allowed Describe',
+      'User:shop 10.0.0.7 Allowed Allowed Describe',
+      'All other principals any Denied Denied none',
+    ]);
+    await checkLayout(alice);
+    await open(eve, 'topics/pay.cards/access');
+    await eve.getByText('--operation DESCRIBE --cluster').waitFor();
+  });
 });

@@ -12,11 +12,13 @@ interface ConfirmProps {
   readonly name: string;
   readonly command: string;
   readonly action: Action<void, unknown>;
+  /** The reason why the action is impossible. The dialog then shows only this. */
+  readonly obstacle?: string | undefined;
   /** An explanation of what the action deletes. */
   readonly children: ComponentChildren;
 }
 
-export function ConfirmByName({ label, name, command, action, children }: ConfirmProps): JSX.Element {
+export function ConfirmByName({ label, name, command, action, obstacle, children }: ConfirmProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const [typed, setTyped] = useState('');
   const close = (): void => {
@@ -34,30 +36,41 @@ export function ConfirmByName({ label, name, command, action, children }: Confir
         {label}
       </button>
       <Modal title={`${label} ${name}?`} isOpen={isOpen} onClose={close}>
-        <form class="stack" onSubmit={submit}>
-          <p>{children}</p>
-          <label class="field">
-            Type the name to confirm
-            <input
-              class="mono"
-              value={typed}
-              placeholder={name}
-              autocomplete="off"
-              spellcheck={false}
-              onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-            />
-          </label>
-          {action.problem !== undefined && <ProblemNote problem={action.problem} />}
-          <div class="fields">
-            <button class="danger solid" disabled={typed !== name || action.isRunning}>
-              {label}
-            </button>
-            <button type="button" onClick={close}>
-              Cancel
-            </button>
+        {obstacle !== undefined ? (
+          <div class="stack">
+            <p>{obstacle}</p>
+            <div class="fields">
+              <button type="button" onClick={close}>
+                Close
+              </button>
+            </div>
           </div>
-          <Command text={command} />
-        </form>
+        ) : (
+          <form class="stack" onSubmit={submit}>
+            <p>{children}</p>
+            <label class="field">
+              Type the name to confirm
+              <input
+                class="mono"
+                value={typed}
+                placeholder={name}
+                autocomplete="off"
+                spellcheck={false}
+                onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+              />
+            </label>
+            {action.problem !== undefined && <ProblemNote problem={action.problem} />}
+            <div class="fields">
+              <button class="danger solid" disabled={typed !== name || action.isRunning}>
+                {label}
+              </button>
+              <button type="button" onClick={close}>
+                Cancel
+              </button>
+            </div>
+            <Command text={command} />
+          </form>
+        )}
       </Modal>
     </>
   );

@@ -3,11 +3,13 @@ import type { TopicView } from '@tidelog/operations/views';
 import type { JSX, TargetedKeyboardEvent } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { NewRecord, WrittenRecord } from '../../api/records.ts';
+import type { ExampleRecord, SubjectPage } from '../../api/schemas.ts';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
 import { textOfField } from '../data/text-of-field.ts';
 import { useAction } from '../data/use-action.ts';
+import { useResource } from '../data/use-resource.ts';
 
 export function WriteRecord({ topic, onWritten }: { topic: TopicView; onWritten: () => void }): JSX.Element {
   const value = useRef<HTMLTextAreaElement>(null);
@@ -50,8 +52,9 @@ export function WriteRecord({ topic, onWritten }: { topic: TopicView; onWritten:
       </div>
       <label class="field">
         Value
-        <textarea ref={value} name="value" class="mono" rows={4} disabled={isTombstone} spellcheck={false} autofocus />
+        <textarea ref={value} name="value" class="mono" rows={6} disabled={isTombstone} spellcheck={false} autofocus />
       </label>
+      <FromSchema topic={topic.name} />
       <div class="fields">
         <button class="primary" disabled={write.isRunning}>
           Produce
@@ -75,6 +78,36 @@ export function WriteRecord({ topic, onWritten }: { topic: TopicView; onWritten:
       </div>
       {problem !== undefined && <ProblemNote problem={problem} />}
     </form>
+  );
+}
+
+/** Fills the form with an example of each schema that the topic has. */
+function FromSchema({ topic }: { topic: string }): JSX.Element | null {
+  const { data } = useResource<SubjectPage>(`/subjects?${new URLSearchParams({ topic })}`, { everyMs: false });
+  const hasSubject = (part: string) => data?.subjects.some(({ subject }) => subject === `${topic}-${part}`) === true;
+  const parts = ['key', 'value'].filter(hasSubject);
+  const fill = useAction(async (form: HTMLFormElement | null) => {
+    const set = (name: string, text: string): void => {
+      const field = form?.elements.namedItem(name) as HTMLInputElement;
+      field.value = text;
+    };
+    for (const part of parts) {
+      const { json, message = '' } = await fetchJson<ExampleRecord>(pathOf('subjects', `${topic}-${part}`, 'example'));
+      set(part, part === 'key' ? json.replaceAll(/\n */g, '') : json);
+      set(`${part}Message`, message);
+    }
+  });
+  if (parts.length === 0) return null;
+  return (
+    <>
+      <div class="fields">
+        <button type="button" disabled={fill.isRunning} onClick={({ currentTarget }) => fill.run(currentTarget.form)}>
+          Start from schema
+        </button>
+        <span class="quiet">Fills in the {parts.join(' and the ')} with placeholders.</span>
+      </div>
+      {fill.problem !== undefined && <ProblemNote problem={fill.problem} />}
+    </>
   );
 }
 

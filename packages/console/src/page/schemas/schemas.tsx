@@ -8,12 +8,22 @@ import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
+import { useRegistration } from './register-schema.tsx';
 import { Subject } from './subject.tsx';
 
 export function Schemas({ route }: { route: Route }): JSX.Element {
   const [section, name] = route.parts;
-  if (section === 'topics') return <Subjects query={{ topic: name ?? '' }} />;
-  if (name !== undefined) return <Subject route={route} name={name} />;
+  const registration = useRegistration('New schema', { subject: section === 'topics' ? `${name}-value` : '' });
+  if (section === 'topics') {
+    return (
+      <>
+        <div class="tools">{registration.button}</div>
+        {registration.form}
+        <Subjects query={{ topic: name ?? '' }} />
+      </>
+    );
+  }
+  if (name !== undefined) return <Subject key={name} route={route} name={name} />;
   const [id, search] = [route.query.get('id'), route.query.get('search') ?? ''];
   return (
     <>
@@ -25,7 +35,9 @@ export function Schemas({ route }: { route: Route }): JSX.Element {
           value={search}
           onChange={(text) => replaceQuery(route, { search: text })}
         />
+        {registration.button}
       </header>
+      {registration.form}
       <Subjects query={{ search, ...(id !== null && { id }) }} />
     </>
   );

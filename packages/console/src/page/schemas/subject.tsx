@@ -11,6 +11,7 @@ import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { pathOf } from '../data/api-client.ts';
 import { useResource, type Resource } from '../data/use-resource.ts';
+import { useRegistration } from './register-schema.tsx';
 
 /** The limits bound the time for which a comparison blocks the page, and the lines that it renders. */
 const diffOptions = { context: 8, maxEditLength: 1000, timeout: 2000 };
@@ -23,6 +24,7 @@ function useVersion(subject: string, version: string | null): Resource<SubjectVi
 export function Subject({ route, name }: { route: Route; name: string }): JSX.Element {
   const resource = useVersion(name, route.query.get('version'));
   const base = route.query.get('compare');
+  const registration = useRegistration('New version', { subject: name, base: resource.data });
   const select = (label: string, key: string, none: string, versions: readonly number[]): JSX.Element => (
     <select
       aria-label={label}
@@ -37,11 +39,13 @@ export function Subject({ route, name }: { route: Route; name: string }): JSX.El
   );
   return (
     <>
-      <header class="bar">
+      <header class="bar spread">
         <h1>
           <a href={linkTo(['schemas'])}>Schemas</a> <span class="mono">{name}</span>
         </h1>
+        {resource.data !== undefined && registration.button}
       </header>
+      {registration.form}
       <Loaded resource={resource}>
         {(view) => (
           <>

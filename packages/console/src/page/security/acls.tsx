@@ -13,7 +13,7 @@ import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
 import { useResource } from '../data/use-resource.ts';
 
-const disabled =
+export const disabledText =
   'Authorization is disabled, so every client can do everything. To use ACLs, set authorizer.class.name on all ' +
   'brokers and controllers.';
 
@@ -34,7 +34,7 @@ export function Acls({ route }: { route: Route }): JSX.Element {
       )}
       <Loaded resource={page}>
         {({ isEnabled, acls, omitted }) => {
-          if (!isEnabled) return <Empty title={disabled} />;
+          if (!isEnabled) return <Empty title={disabledText} />;
           if (acls.length === 0) return <Empty title={text === '' ? 'No ACLs yet.' : 'No ACLs match.'} />;
           return (
             <>
@@ -53,11 +53,11 @@ export function Acls({ route }: { route: Route }): JSX.Element {
 }
 
 /** Converts `DESCRIBE_CONFIGS` to `Describe configs`. */
-function titleOf(name: string): string {
+export function titleOf(name: string): string {
   return name.charAt(0) + name.slice(1).toLowerCase().replaceAll('_', ' ').replace(/ id$/, ' ID');
 }
 
-function AclTable({ acls }: { acls: readonly AclView[] }): JSX.Element {
+export function AclTable({ acls }: { acls: readonly AclView[] }): JSX.Element {
   const rows = Map.groupBy(acls, (acl) => JSON.stringify({ ...acl, operation: undefined }));
   return (
     <table class="stacked">

@@ -1,6 +1,7 @@
-/** The page of one topic, with tabs for its records, partitions, consumer groups, schemas and configuration. */
+/** The page of one topic, with tabs for its records, partitions, consumer groups, schemas, access and configuration. */
 import type { ConfigView, GroupSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
+import { compactedTopicText, isOnlyCompacted } from '../../core/cleanup-policy.ts';
 import { bytesText, countOf } from '../../core/format.ts';
 import { settingText } from '../../core/setting-text.ts';
 import { lazyView } from '../app/lazy-view.tsx';
@@ -19,11 +20,13 @@ import { Partitions } from './partitions.tsx';
 import { TopicState } from './topic-state.tsx';
 
 const Schemas = lazyView('schemas', async () => (await import('../schemas/schemas.tsx')).Schemas);
+const Access = lazyView('topic-access', async () => (await import('../security/topic-access.tsx')).TopicAccess);
 const tabs = {
   records: 'Records',
   partitions: 'Partitions',
   groups: 'Groups',
   schemas: 'Schemas',
+  access: 'Access',
   settings: 'Configuration',
 } as const;
 
@@ -44,6 +47,7 @@ export function Topic({ route, name }: { route: Route; name: string }): JSX.Elem
           if (tab === 'partitions') return <Partitions topic={data} />;
           if (tab === 'groups') return <TopicGroups topic={name} />;
           if (tab === 'schemas') return <Schemas route={route} />;
+          if (tab === 'access') return <Access route={route} />;
           if (tab === 'settings') return <Settings topic={data} />;
           return <Records topic={data} route={route} />;
         }}
@@ -97,12 +101,36 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
           Topic ID <span class="mono">{topicId}</span>
         </p>
         {!isInternal && (
-          <ConfirmByName label="Delete topic" name={name} command={`topics delete ${name}`} action={remove}>
-            This permanently deletes the topic and all its records on all brokers.
-          </ConfirmByName>
+          <div class="fields">
+            <EmptyTopic name={name} />
+            <ConfirmByName label="Delete topic" name={name} command={`topics delete ${name}`} action={remove}>
+              This permanently deletes the topic and all its records on all brokers.
+            </ConfirmByName>
+          </div>
         )}
       </section>
     </>
+  );
+}
+
+function EmptyTopic({ name }: { name: string }): JSX.Element {
+  const { data: configs } = useResource<ConfigView[]>(pathOf('topics', name, 'configs'), { everyMs: false });
+  const policy = configs?.find((config) => config.name === 'cleanup.policy')?.value ?? '';
+  const empty = useAction(
+    () => fetchJson(pathOf('topics', name, 'records'), { method: 'DELETE' }),
+    () => goTo(['topics', name]),
+  );
+  return (
+    <ConfirmByName
+      label="Empty topic"
+      name={name}
+      command={`delete-records ${name} --before end`}
+      action={empty}
+      obstacle={isOnlyCompacted(policy) ? compactedTopicText : undefined}
+    >
+      This permanently deletes all records, including those that consumers have not read. The topic keeps its partitions
+      and configuration, and new records continue at the next offsets.
+    </ConfirmByName>
   );
 }
 

@@ -1,0 +1,164 @@
+/** The form that registers a version of a subject. It offers to register only a schema that has passed the check. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { Compatibility, NewSchema, RegisteredVersion, SubjectView } from '../../api/schemas.ts';
+import { schemaText } from '../../core/schema-text.ts';
+import { shellWord } from '../../core/shell-word.ts';
+import { goTo } from '../app/route.ts';
+import { Command } from '../components/command.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
+import { State } from '../components/state.tsx';
+import { fetchJson, pathOf, ProblemError } from '../data/api-client.ts';
+import { useAction } from '../data/use-action.ts';
+
+const formats = {
+  AVRO: { title: 'Avro', file: 'schema.avsc' },
+  PROTOBUF: { title: 'Protobuf', file: 'schema.proto' },
+  JSON: { title: 'JSON Schema', file: 'schema.json' },
+} as const;
+
+interface Draft extends Pick<NewSchema, 'schemaType' | 'schema'> {
+  readonly subject: string;
+  /** As for `tidelog schemas register`, separated by spaces. */
+  readonly references: string;
+}
+
+interface RegisterSchemaProps {
+  readonly subject: string;
+  /** The version to start from. Without it, the user can change the subject. */
+  readonly base?: SubjectView | undefined;
+  readonly onDone: () => void;
+}
+
+function RegisterSchema({ subject, base, onDone }: RegisterSchemaProps): JSX.Element {
+  const [draft, setDraft] = useState(() => draftOf(subject, base));
+  const post = <T,>(action: string, one: Draft): Promise<T> =>
+    fetchJson<T>(pathOf('subjects', one.subject, action), { method: 'POST', body: schemaOf(one) });
+  const check = useAction(async (one: Draft) => await post<Compatibility>('compatibility', one));
+  const register = useAction(
+    async (one: Draft) => await post<RegisteredVersion>('versions', one),
+    ({ version }) => {
+      onDone();
+      goTo(['schemas', draft.subject], { version: String(version) });
+    },
+  );
+  const change = (part: Partial<Draft>): void => {
+    setDraft({ ...draft, ...part });
+    check.reset();
+    register.reset();
+  };
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    check.run(draft);
+  };
+  const isCompatible = check.outcome?.isCompatible === true;
+  const problem = check.problem ?? register.problem;
+  const { file } = formats[draft.schemaType];
+  const options = wordsOf(draft.references).map((reference) => ` --reference ${shellWord(reference)}`);
+  return (
+    <form class="panel" onSubmit={submit}>
+      <DraftFields draft={draft} isNew={base === undefined} onChange={change} />
+      <div class="fields">
+        <button class={isCompatible ? '' : 'primary'} disabled={check.isRunning}>
+          Check compatibility
+        </button>
+        <button
+          type="button"
+          class="primary"
+          disabled={!isCompatible || register.isRunning}
+          onClick={() => register.run(draft)}
+        >
+          Register
+        </button>
+        <span role="status">{isCompatible && <State tone="good">Compatible</State>}</span>
+      </div>
+      {check.outcome?.isCompatible === false && (
+        <div class="note bad" role="alert">
+          <p>The schema is incompatible with subject {draft.subject}:</p>
+          {check.outcome.messages.map((message) => (
+            <p key={message} class="mono">
+              {message}
+            </p>
+          ))}
+        </div>
+      )}
+      {problem !== undefined && <ProblemNote problem={problem} />}
+      <Command text={`schemas register ${shellWord(draft.subject || 'SUBJECT')} ${file}${options.join('')}`} />
+    </form>
+  );
+}
+
+function DraftFields({
+  draft,
+  isNew,
+  onChange,
+}: {
+  draft: Draft;
+  isNew: boolean;
+  onChange: (part: Partial<Draft>) => void;
+}) {
+  const bind = (name: keyof Draft) => ({
+    value: draft[name],
+    onInput: ({ currentTarget }: { currentTarget: { value: string } }) => onChange({ [name]: currentTarget.value }),
+  });
+  const text = { class: 'mono', autocomplete: 'off', spellcheck: false } as const;
+  return (
+    <>
+      <div class="fields">
+        {isNew && (
+          <label class="field grow">
+            Subject
+            <input {...text} {...bind('subject')} placeholder="orders-value" required />
+          </label>
+        )}
+        <label class="field">
+          Format
+          <select {...bind('schemaType')}>
+            {Object.entries(formats).map(([value, { title }]) => (
+              <option key={value} value={value}>
+                {title}
+              </option>
+            ))}
+          </select>
+        </label>
+        <label class="field grow">
+          References
+          <input {...text} {...bind('references')} placeholder="name=subject:version" />
+        </label>
+      </div>
+      <label class="field">
+        Schema
+        <textarea {...text} {...bind('schema')} rows={14} required />
+      </label>
+    </>
+  );
+}
+
+function draftOf(subject: string, base: SubjectView | undefined): Draft {
+  if (base === undefined) return { subject, schemaType: 'AVRO', schema: '', references: '' };
+  const references = base.references.map((one) => `${one.name}=${one.subject}:${one.version}`).join(' ');
+  return { subject, schemaType: base.schemaType as Draft['schemaType'], schema: schemaText(base), references };
+}
+
+const wordsOf = (text: string): string[] => text.match(/\S+/g) ?? [];
+
+function schemaOf({ schemaType, schema, references: text }: Draft): NewSchema {
+  const references = wordsOf(text).map((word) => {
+    const [, name = '', subject = '', version] = /^(.+?)=(.+):(\d+)$/.exec(word) ?? [];
+    if (version !== undefined) return { name, subject, version: Number(version) };
+    const detail = `Invalid reference "${word}": expected name=subject:version, for example money.proto=money:1`;
+    throw new ProblemError({ title: 'INVALID_REFERENCE', status: 400, detail });
+  });
+  return { schemaType, schema, references };
+}
+
+/** Returns the button that toggles the form, and the form while it is open. */
+export function useRegistration(label: string, props: Omit<RegisterSchemaProps, 'onDone'>) {
+  const [isOpen, setOpen] = useState(false);
+  const button = (
+    <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      {isOpen ? 'Close' : label}
+    </button>
+  );
+  return { button, form: isOpen && <RegisterSchema {...props} onDone={() => setOpen(false)} /> };
+}
