@@ -87,6 +87,7 @@ export {
 export { alterReplicas, listReassignments, listReassignmentsWithCauses } from './reassignment/reassignments.ts';
 export { FilterSyntaxError } from './records/core/filter-expression.ts';
 export { likelyPartitionOf } from './records/core/key-partition.ts';
+export { findJobs } from './records/job-search.ts';
 export { RecordFilter, type RecordCriteria } from './records/record-filter.ts';
 export { removeThrottles } from './reassignment/throttle.ts';
 export type { Finding } from './views/health.ts';

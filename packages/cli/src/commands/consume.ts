@@ -23,7 +23,7 @@ import { onStopSignal } from '../support/stop-signal.ts';
 import { milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
-interface ConsumeFlags extends SearchFlags {
+export interface ConsumeFlags extends SearchFlags {
   readonly topic: readonly string[];
   readonly from: string;
   readonly partition: readonly string[];
@@ -50,6 +50,8 @@ Examples:
   tidelog consume orders --group billing          consume in a group, from its committed offsets
   tidelog consume orders --share-group packers    share the records with the other members, and accept each one
   tidelog consume orders --format '%p@%o %k %s\\n'  use a custom output format`;
+
+const defaultBatchSize = 500;
 
 /** The start position and the isolation level of a share group are part of the group's configuration. */
 const notInShareGroups = ['group', 'from', 'fromBeginning', 'partition', 'exit', 'isolationLevel'];
@@ -96,7 +98,7 @@ export function addConsume(program: Command): void {
         .choices(['read_committed', 'read_uncommitted'])
         .default('read_committed'),
     );
-  withDecodingOptions(withSearchOptions(command)).addHelpText('after', examples).action(consume);
+  withDecodingOptions(withSearchOptions(command, 'print')).addHelpText('after', examples).action(consume);
 }
 
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
@@ -115,9 +117,24 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   const limit = Number(flags.maxMessages ?? -1) < 0 ? Infinity : Number(flags.maxMessages);
   // With --max-messages, take one record at a time so that the group consumes only the records that were printed.
   const isInGroup = (flags.group ?? shareGroup) !== undefined;
-  const selection = { topics, decoder, batchSize: isInGroup && limit !== Infinity ? 1 : 500 };
+  const selection = { topics, decoder, batchSize: isInGroup && limit !== Infinity ? 1 : defaultBatchSize };
   const source = await openSource(kafka, selection, flags);
   if (limit > 0) await printRecords(source, { print, limit, decoder, search }, flags);
+  search.printGaps();
+}
+
+/** Yields the undecoded records that `tidelog consume <topic> --exit` would print with these options. */
+export async function* findRecords(kafka: Kafka, topic: string, given: ConsumeFlags): AsyncGenerator<Message> {
+  const flags = { ...given, exit: true };
+  const search = new RecordSearch(Scheduler.of(kafka.cluster.world), flags);
+  await checkTopicsExist(kafka, [topic], flags);
+  const decoder = await RecordDecoder.create(flags);
+  const source = await openSource(kafka, { topics: [topic], decoder, batchSize: defaultBatchSize }, flags);
+  for await (const { messages } of source.batches()) {
+    for (const message of messages) {
+      if (decoder.check(message) && (await search.select(message)) !== undefined) yield message;
+    }
+  }
   search.printGaps();
 }
 

@@ -1,7 +1,7 @@
 /** `tidelog queues`: shows and manages the job queues of `kafka.queue()`. */
 import type { JobRetention, JobState, Kafka, Queue, QueueLimits, StoredJob } from '@tidelog/client';
-import { counted } from '@tidelog/base';
-import { existingQueue, readQueues } from '@tidelog/operations';
+import { counted, Scheduler } from '@tidelog/base';
+import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
 import type { QueueSummary } from '@tidelog/operations/views';
 import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
@@ -31,10 +31,13 @@ interface Flags extends CommonFlags, QueueLimits, JobRetention {
   readonly cron?: string;
   readonly timeZone?: string;
   readonly everyMs?: number;
+  readonly contains?: string;
+  readonly filter?: string;
+  readonly dryRun?: boolean;
 }
 
 /** Resolves with a confirmation, unless it has printed its own result. `id` is the second argument. */
-type Action = (queue: Queue<Buffer>, flags: Flags, id: string) => Promise<string | void>;
+type Action = (queue: Queue<Buffer>, flags: Flags, id: string, filter: RecordFilter) => Promise<string | void>;
 
 const noQueues = 'There are no queues.';
 const shownCharacters = 80;
@@ -53,15 +56,31 @@ export function addQueues(program: Command): void {
     return command.action(async () => {
       const [name = '', id = ''] = command.args;
       const flags = command.opts<Flags>();
-      const done = await withClient(flags, async (kafka) => await action(await existingQueue(kafka, name), flags, id));
+      const done = await withClient(flags, async (kafka) => {
+        const filter = new RecordFilter(Scheduler.of(kafka.cluster.world), {
+          text: flags.contains,
+          where: flags.filter,
+        });
+        return await action(await existingQueue(kafka, name), flags, id, filter);
+      });
       if (done !== undefined) printDone(done, flags);
     });
   };
-  const state = (states: readonly string[]): Option =>
-    new Option('--state <state>', 'the state of the jobs').choices(states);
   add('describe emails', "show a queue's counts, limits and retention", describe);
-  add('jobs emails --state dead', 'list jobs by due time, or dead and completed jobs newest first', listJobs)
-    .addOption(state(jobStates).default('waiting'))
+  addJobCommands(add);
+  addQueueCommands(add);
+}
+
+type AddCommand = (example: string, description: string, action: Action) => Command;
+
+const stateOption = (states: readonly string[]): Option =>
+  new Option('--state <state>', 'the state of the jobs').choices(states);
+
+function addJobCommands(add: AddCommand): void {
+  withFilters(
+    add('jobs emails --state dead', 'list jobs by due time, or dead and completed jobs newest first', listJobs),
+  )
+    .addOption(stateOption(jobStates).default('waiting'))
     .option('-n, --max <n>', 'list at most this many jobs, up to 500', positiveNumber, 100)
     .option('--after <position>', 'continue after the previous page');
   withJobOptions(add(`add emails --value '{"to":"ada@example.com"}'`, 'add a job to an existing queue', addJob))
@@ -76,10 +95,14 @@ export function addQueues(program: Command): void {
   add('reschedule emails welcome-42', 'change when a waiting or delayed job is due', reschedule)
     .argument('<id>', 'job ID')
     .option('--at <time>', 'the due time in ISO 8601 format (default: now)', timeOf);
-  add('redrive emails --all', 'run dead jobs again, with their attempts reset', redrive)
+  withFilters(add('redrive emails --all', 'run dead jobs again, with their attempts reset', redrive))
+    .option('--dry-run', 'with --contains or --filter, only list the jobs')
     .addOption(new Option('--all', 'redrive all dead jobs').conflicts(['max', 'id']))
     .addOption(new Option('-n, --max <n>', 'redrive the oldest n dead jobs').argParser(positiveNumber).conflicts('id'))
     .option('--id <id>', 'redrive the job with this ID (repeatable)', collect, []);
+}
+
+function addQueueCommands(add: AddCommand): void {
   add('pause emails', 'stop all workers from starting jobs', (queue) =>
     queue.pause().then(() => `Paused queue ${queue.name}.`),
   );
@@ -89,7 +112,7 @@ export function addQueues(program: Command): void {
     .option('--rate <jobs/duration>', 'the most jobs that start in a window', rateOf)
     .addOption(new Option('--none', 'remove all limits').conflicts(['concurrency', 'rate']));
   add('retain emails --state completed --count 1000', 'replace the bounds on completed or dead jobs', retain)
-    .addOption(state(finishedJobStates).makeOptionMandatory())
+    .addOption(stateOption(finishedJobStates).makeOptionMandatory())
     .option('--count <n>', 'the most jobs to keep, or 0 for none', (text) => (text === '0' ? 0 : positiveNumber(text)))
     .option('--age-ms <ms>', 'how long a finished job stays', positiveDuration)
     .addOption(new Option('--all', 'keep all jobs').conflicts(['count', 'ageMs']));
@@ -103,11 +126,17 @@ export function addQueues(program: Command): void {
     .option('--after <id>', 'continue after the previous page');
   add('unschedule emails ping', 'remove a schedule', unschedule).argument('<id>', 'schedule ID');
   add('purge emails --state dead', 'remove all jobs in a state', purge).addOption(
-    state(['waiting', 'delayed', ...finishedJobStates]).makeOptionMandatory(),
+    stateOption(['waiting', 'delayed', ...finishedJobStates]).makeOptionMandatory(),
   );
   add('delete emails', 'delete a queue with its jobs and schedules', (queue) =>
     queue.delete().then(() => `Deleted queue ${queue.name}.`),
   );
+}
+
+function withFilters(command: Command): Command {
+  return command
+    .option('--contains <text>', 'only the jobs with this text in their ID, name, value, headers or error')
+    .option('--filter <conditions>', 'only the jobs that meet conditions such as "value.total > 100"');
 }
 
 function withJobOptions(command: Command): Command {
@@ -192,10 +221,11 @@ const listSchedules: Action = async (queue, { max, after, json }) => {
   if (next !== undefined) console.error(`For the next page, add --after ${next}`);
 };
 
-const listJobs: Action = async (queue, { state, max, after, json }) => {
-  const { jobs, next } = await queue.list({ state, limit: max, after });
+const listJobs: Action = async (queue, { state, max = 1, after, json }, _, filter) => {
+  const { jobs, next } = await findJobs(queue, { state, filter, after, limit: max });
   if (json === true) printJson({ jobs: jobs.map(jsonOf), next: next ?? null });
-  else if (jobs.length === 0) printNone(`Queue ${queue.name} has no ${state} jobs.`);
+  else if (jobs.length === 0)
+    printNone(`Queue ${queue.name} has no ${filter.isFiltering ? 'matching ' : ''}${state} jobs.`);
   else printJobs(jobs);
   if (next !== undefined && json !== true) console.error(`For the next page, add --after ${next}`);
 };
@@ -230,16 +260,32 @@ const reschedule: Action = async (queue, { at }, id) => {
   throw new Error(`queue ${queue.name} has no waiting or delayed job with ID ${id}`);
 };
 
-const redrive: Action = async (queue, { all, max, id: ids = [], json }) => {
-  if (all !== true && max === undefined && ids.length === 0) throw new Error('specify one of --all, --max and --id');
+const redrive: Action = async (queue, flags, _, filter) => {
+  const { all, max, id: ids = [], dryRun } = flags;
+  if (filter.isFiltering) return await redriveMatches(queue, flags, filter);
+  if (dryRun === true) throw new Error('--dry-run requires --contains or --filter');
+  if (all !== true && max === undefined && ids.length === 0) {
+    throw new Error('specify one of --all, --max and --id, or a filter');
+  }
   for (const id of ids) {
     if ((await queue.get(id))?.state !== 'dead') throw new Error(`queue ${queue.name} has no dead job with ID ${id}`);
   }
-  const redriven = await queue.redrive(ids.length === 0 ? { max } : { ids });
-  return json === true
-    ? printJson({ redriven })
-    : `Moved ${counted(redriven, 'dead job')} back to queue ${queue.name}.`;
+  return redriveResult(queue, await queue.redrive(ids.length === 0 ? { max } : { ids }), flags);
 };
+
+async function redriveMatches(queue: Queue<Buffer>, flags: Flags, filter: RecordFilter): Promise<string | void> {
+  if (flags.id?.length) throw new Error('specify either --id or a filter');
+  const found = await findJobs(queue, { state: 'dead', filter, limit: Infinity });
+  const jobs = found.jobs.reverse().slice(0, flags.max);
+  if (flags.dryRun !== true) return redriveResult(queue, await queue.redrive({ ids: jobs.map(({ id }) => id) }), flags);
+  if (flags.json === true) return printJson({ jobs: jobs.map(jsonOf) });
+  if (jobs.length > 0) printJobs(jobs);
+  return `Would move ${counted(jobs.length, 'dead job')} back to queue ${queue.name}.`;
+}
+
+function redriveResult({ name }: Queue<Buffer>, redriven: number, { json }: Flags): string | void {
+  return json === true ? printJson({ redriven }) : `Moved ${counted(redriven, 'dead job')} back to queue ${name}.`;
+}
 
 const limit: Action = async (queue, { concurrency, rate, none }) => {
   if ((concurrency ?? rate ?? none) === undefined) throw new Error('specify --concurrency, --rate or --none');

@@ -15,12 +15,15 @@ export interface SearchFlags extends RecordSchemaFlags {
   readonly shareGroup?: string;
 }
 
-export function withSearchOptions(command: Command): Command {
+export function withSearchOptions(command: Command, verb: 'print' | 'replay'): Command {
   const raw = new Option('--raw', 'do not decode records that have a registered schema, for a terminal or a filter');
   return command
-    .option('--with-key <key>', 'print only the records with exactly this key')
-    .option('--contains <text>', 'print only the records whose key, value or headers contain this text, ignoring case')
-    .option('--filter <conditions>', 'print only the records that meet conditions such as "value.total > 100"')
+    .option('--with-key <key>', `${verb} only the records with exactly this key`)
+    .option(
+      '--contains <text>',
+      `${verb} only the records whose key, value or headers contain this text, ignoring case`,
+    )
+    .option('--filter <conditions>', `${verb} only the records that meet conditions such as "value.total > 100"`)
     .addOption(raw.conflicts(['keySchema', 'valueSchema']));
 }
 

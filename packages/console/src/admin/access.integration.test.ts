@@ -31,6 +31,8 @@ interface Route {
   /** Defaults to POST if there is a body, and to GET otherwise. */
   readonly method?: 'PATCH' | 'DELETE';
   readonly needs: Need;
+  /** A second permission, on a resource that the body names. */
+  readonly alsoNeeds?: Need;
   /** True if the route filters out unauthorized items instead of responding with 403. */
   readonly isList?: boolean;
   /** The expected status for an authorized request. Defaults to 200. */
@@ -205,6 +207,14 @@ const table: readonly Route[] = [
     needs: ['WRITE', 'TOPIC'],
     status: 201,
   },
+  {
+    route: 'POST /topics/:topic/replay',
+    url: '/topics/orders/replay',
+    body: { source: 'ordinary', records: [{ partition: 0, offset: 0 }] },
+    needs: ['WRITE', 'TOPIC'],
+    alsoNeeds: ['READ', 'TOPIC'],
+    status: 404,
+  },
 ];
 
 const random = new SeededRandom(1);
@@ -307,12 +317,12 @@ const cases = table.flatMap((one) => ['User:admin', 'User:ANONYMOUS'].map((who) 
 const shared = new Map<string, { app: FastifyInstance; grant: (grants: Grants) => void }>();
 afterAll(() => Promise.all(Array.from(shared.values(), ({ app }) => app.close())));
 
-test.each(cases)('%s: %s', async (_, principal, { url, body, needs, isList, status = 200, ...other }) => {
+test.each(cases)('%s: %s', async (_, principal, { url, body, needs, alsoNeeds, isList, status = 200, ...other }) => {
   const method = other.method ?? (body === undefined ? 'GET' : 'POST');
   const { app, grant } = shared.get(principal) ?? (await start(principal, []));
   shared.set(principal, { app, grant });
   const send = async (...grants: Grants): Promise<readonly [number, string]> => {
-    grant(grants);
+    grant(alsoNeeds === undefined ? grants : [...grants, ['ALLOW', 'PREFIXED', alsoNeeds]]);
     const response = await app.inject({ url, method, ...(body && { payload: body }) });
     return [response.statusCode, response.body];
   };
@@ -492,6 +502,43 @@ test('resending a record requires READ on its topic and WRITE on the target', as
   expect(await status('orders', 'WRITE')).toBe(403);
   expect(await status('__consumer_offsets', 'READ', 'WRITE')).toBe(403);
   expect(await status('orders', 'READ', 'WRITE')).toBe(201);
+});
+
+test('a replay requires READ on the dead-letter topic', async () => {
+  const { app } = await start('User:alice', [['ALLOW', 'PREFIXED', ['WRITE', 'TOPIC']]]);
+  const payload = { source: 'orders', records: [{ partition: 0, offset: 0 }] };
+  const response = await app.inject({ method: 'POST', url: '/topics/ordinary/replay', payload });
+  expect(response.json()).toMatchObject({ status: 403, detail: expect.stringContaining('READ --topic orders') });
+  await app.close();
+});
+
+test('a replay copies exactly the given records that still exist, and never into their own topic', async () => {
+  await kafka.admin.createTopics({ 'ord.failed': { partitions: 2 }, 'ord.replay': { partitions: 1 } });
+  const headers = { 'dead-letter-error': 'x', '__dlq.errors.offset': '1', trace: 't' };
+  for (const partition of [0, 1]) {
+    const values = Array.from({ length: 600 }, (_, offset) => `${partition}@${offset}`.padEnd(1000));
+    await kafka.producer().send(
+      'ord.failed',
+      values.map((value) => ({ value, headers, partition })),
+    );
+  }
+  await kafka.admin.deleteRecords({ 'ord.failed': { 0: 1 } });
+  const { app } = await start('User:alice', [
+    ['ALLOW', 'PREFIXED', ['READ', 'TOPIC']],
+    ['ALLOW', 'PREFIXED', ['WRITE', 'TOPIC']],
+  ]);
+  const records = [0, 1].flatMap((partition) => [599, 0, 2, 600].map((offset) => ({ partition, offset })));
+  const replay = async (target: string, more = {}): Promise<unknown> => {
+    const payload = { source: 'ord.failed', records, ...more };
+    return (await app.inject({ method: 'POST', url: `/topics/${target}/replay`, payload })).json();
+  };
+  expect(await replay('ord.failed')).toMatchObject({ status: 400 });
+  expect(await replay('ord.replay', { sourceId: 'another' })).toMatchObject({ status: 409 });
+  expect(await replay('ord.replay')).toEqual({ count: 5 });
+  const copies = await Array.fromAsync(kafka.consumer({ topics: ['ord.replay'], stopAtEnd: true }));
+  expect(copies.map(({ value }) => String(value).trim())).toEqual(['0@2', '0@599', '1@0', '1@2', '1@599']);
+  expect(copies[0]?.headers.toJSON()).toEqual({ trace: 't' });
+  await app.close();
 });
 
 test('a transaction requires DESCRIBE on its ID, its topics DESCRIBE, and its offsets READ', async () => {

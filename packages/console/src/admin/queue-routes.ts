@@ -1,6 +1,7 @@
 /** Admin API routes for job queues. A route's declared permission applies to the queue's topic. */
 import { KafkaError, type Queue, type StoredJob } from '@tidelog/client';
-import { existingQueue, readQueues } from '@tidelog/operations';
+import { Scheduler } from '@tidelog/base';
+import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
 import { QueueLimitsView, QueueSummary, type Shape } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { Type, type TObject } from 'typebox';
@@ -30,6 +31,7 @@ interface OfQueue {
 /** How much of a value a list and a lookup by ID return. */
 const previewBytes = 2000;
 const detailBytes = 256 * 1024;
+const scanMs = 1000;
 
 export function addQueueRoutes(app: FastifyInstance, context: AdminContext): void {
   const { kafka, viewerOf, limited } = context;
@@ -57,14 +59,17 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
   app.get<OfQueue & { Querystring: JobQuery }>(
     '/queues/:queue/jobs',
     describe({ summary: 'List or find the jobs of a queue', needs: 'READ TOPIC', query: JobQuery, response: JobPage }),
-    async ({ params, query: { id, state, limit, after } }, reply) => {
+    async ({ params, query: { id, state, limit, after, text, where } }, reply) => {
       const queue = await existingQueue(kafka, params.queue);
       return await limited(reply, async (signal): Promise<JobPage> => {
         if (id !== undefined) {
           const job = await queue.get(id, { signal });
           return { jobs: job === undefined ? [] : [{ ...jobView(job, detailBytes), headers: headersOf(job) }] };
         }
-        const { jobs, next } = await queue.list({ state, limit, after, signal });
+        const filter = new RecordFilter(Scheduler.of(kafka.cluster.world), { text, where });
+        const endsAt = performance.now() + scanMs;
+        const isOver = (): boolean => performance.now() >= endsAt;
+        const { jobs, next } = await findJobs(queue, { state, filter, limit, after, isOver, signal });
         return { jobs: jobs.map((job) => jobView(job, previewBytes)), next };
       });
     },

@@ -1,6 +1,9 @@
-/** Admin API routes that read, stream, download, produce and resend records. */
+/** Admin API routes that read, stream, download, produce, resend and replay records. */
+import type { Producer } from '@tidelog/client';
 import { Scheduler } from '@tidelog/base';
 import { fetchTopic } from '@tidelog/operations';
+import { isDeadLetterHeader } from '@tidelog/operations/dead-letters';
+import type { BatchRecord } from '@tidelog/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import {
@@ -10,12 +13,14 @@ import {
   RecordPart,
   RecordQuery,
   RecordView,
+  Replay,
+  Replayed,
   Resend,
   WrittenRecord,
 } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
-import { readRecord, readRecords } from '../records/record-search.ts';
+import { readRecord, readRecords, readRecordsAt } from '../records/record-search.ts';
 import { LiveRecords } from './live-records.ts';
 import { sendProblem } from './replies.ts';
 import { countCopiedBytes } from './request-quotas.ts';
@@ -38,7 +43,10 @@ export function addRecordRoutes(app: FastifyInstance, context: AdminContext): vo
     new RecordDecoder(Scheduler.of(context.kafka.cluster.world), context.decoderThread, context.registryOf(request));
   addReadRoutes(app, { ...context, decoderOf });
   addLiveRoute(app, { ...context, decoderOf });
-  addWriteRoutes(app, context);
+  // The producer has the broker's credentials, so it must not recreate a topic that is deleted during a request.
+  const producer = context.kafka.producer({ deliveryTimeoutMs: 10_000, allowAutoTopicCreation: false });
+  addWriteRoutes(app, context, producer);
+  addReplayRoute(app, context, producer);
 }
 
 function addReadRoutes(app: FastifyInstance, { kafka, decoderOf, limited }: RecordContext): void {
@@ -107,7 +115,7 @@ function addLiveRoute(app: FastifyInstance, { kafka, decoderOf, callerOf, viewer
   );
 }
 
-function addWriteRoutes(app: FastifyInstance, context: AdminContext): void {
+function addWriteRoutes(app: FastifyInstance, context: AdminContext, producer: Producer): void {
   const { kafka, decoderThread, viewerOf, registryOf, limited } = context;
   /** Encodes a key or value with the latest schema of its subject. Without a subject, the text is written as is. */
   async function encode(request: FastifyRequest<OfTopic & { Body: NewRecord }>, part: 'key' | 'value') {
@@ -129,8 +137,6 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext): void {
     const detail = `Cannot encode the ${part} with the latest schema of ${subject}: ${encoded.error}`;
     throw new RequestError(400, 'INVALID_RECORD', detail);
   }
-  // The producer has the broker's credentials, so it must not recreate a topic that is deleted during a request.
-  const producer = kafka.producer({ deliveryTimeoutMs: 10_000, allowAutoTopicCreation: false });
   const written = { needs: 'WRITE TOPIC', response: WrittenRecord, status: 201 } as const;
   app.post<OfTopic & { Body: NewRecord }>(
     '/topics/:topic/records',
@@ -154,20 +160,70 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext): void {
       if (rejection !== undefined) return sendProblem(reply, rejection);
       await fetchTopic(kafka.cluster, topic);
       const { partition, offset } = await limited(reply, async () => {
-        const { key, value, headers } = await readRecord(kafka, source);
-        if (headers.length > maxResentHeaders) {
-          const detail = `Cannot resend a record with ${headers.length} headers: the limit is ${maxResentHeaders}`;
-          throw new RequestError(400, 'INVALID_RECORD', detail);
-        }
-        const pairs = Array.from(headers, (header) => [header.key.toString(), header.value] as const);
-        const parts = [key, value, ...pairs.flat()];
-        countCopiedBytes(
-          request,
-          parts.reduce((bytes, part) => bytes + (part?.length ?? 0), 0),
-        );
-        return await producer.send(topic, { key, value, headers: pairs, partition: target });
+        const copy = copyOf(request, await readRecord(kafka, source), () => true);
+        return await producer.send(topic, { ...copy, partition: target });
       });
       return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
     },
   );
+}
+
+function addReplayRoute(app: FastifyInstance, { kafka, viewerOf, limited }: AdminContext, producer: Producer): void {
+  app.post<OfTopic & { Body: Replay }>(
+    '/topics/:topic/replay',
+    describe({
+      summary: 'Copy dead letters to this topic without their dead-letter headers. The originals remain',
+      needs: 'WRITE TOPIC',
+      audit: 'body',
+      body: Replay,
+      response: Replayed,
+    }),
+    async (request, reply) => {
+      const { topic } = request.params;
+      const { source, sourceId, records } = request.body;
+      const rejection = viewerOf(request).reject({ operation: 'READ', on: 'TOPIC' }, source);
+      if (rejection !== undefined) return sendProblem(reply, rejection);
+      if (topic === source) {
+        throw new RequestError(
+          400,
+          'INVALID_REQUEST',
+          `Cannot replay the dead letters of ${source} into the same topic`,
+        );
+      }
+      await fetchTopic(kafka.cluster, topic);
+      const { topicId } = await fetchTopic(kafka.cluster, source);
+      if (topicId !== (sourceId ?? topicId)) {
+        throw new RequestError(
+          409,
+          'INCONSISTENT_TOPIC_ID',
+          `Topic ${source} was recreated after the preview. Reload the page`,
+        );
+      }
+      return await limited(reply, async (): Promise<Replayed> => {
+        let count = 0;
+        for (const [partition, positions] of Map.groupBy(records, (record) => record.partition)) {
+          const offsets = positions.map(({ offset }) => offset);
+          for await (const letters of readRecordsAt(kafka, { topic: source, partition }, offsets)) {
+            const copies = letters.map((letter) => copyOf(request, letter, (name) => !isDeadLetterHeader(name)));
+            if (copies.length > 0) await producer.send(topic, copies);
+            count += copies.length;
+          }
+        }
+        return { count };
+      });
+    },
+  );
+}
+
+/** Returns a record to produce, and charges its size to the request's quota. */
+function copyOf(request: FastifyRequest, { key, value, headers }: BatchRecord, keepsHeader: (name: string) => boolean) {
+  if (headers.length > maxResentHeaders) {
+    const detail = `Cannot resend a record with ${headers.length} headers: the limit is ${maxResentHeaders}`;
+    throw new RequestError(400, 'INVALID_RECORD', detail);
+  }
+  const pairs = Array.from(headers, (header) => [header.key.toString(), header.value] as const);
+  const kept = pairs.filter(([name]) => keepsHeader(name));
+  const bytes = [key, value, ...kept.flat()].reduce((sum, part) => sum + (part?.length ?? 0), 0);
+  countCopiedBytes(request, bytes);
+  return { key, value, headers: kept };
 }

@@ -41,7 +41,7 @@ const copiedBytes = new WeakMap<FastifyRequest, number>();
 
 /** Charges `producer_byte_rate` for a record that a route produces but that is not in the request body. */
 export function countCopiedBytes(request: FastifyRequest, bytes: number): void {
-  copiedBytes.set(request, bytes);
+  copiedBytes.set(request, (copiedBytes.get(request) ?? 0) + bytes);
 }
 
 export function enforceQuotas(api: FastifyInstance, options: QuotaOptions): void {

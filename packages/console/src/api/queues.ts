@@ -1,9 +1,10 @@
 /** The admin API's schemas for the jobs of a queue. */
 import { count, orNull, RetentionView, time, type Shape } from '@tidelog/operations/views';
 import { Type } from 'typebox';
-import { maxRedriven } from '../core/queue-text.ts';
-import { Payload } from './records.ts';
+import { Payload, recordFilter } from './records.ts';
 
+/** The most jobs that one request redrives, because the console runs inside the broker. */
+const maxRedriven = 1000;
 const closed = { additionalProperties: false };
 /** IDs are not path segments, because they can contain any character. */
 const id = Type.String({ minLength: 1, maxLength: 255 });
@@ -14,6 +15,10 @@ export const JobQuery = Type.Object({
   limit: Type.Integer({ minimum: 1, maximum: 500, default: 50 }),
   after: Type.Optional(Type.String({ description: 'The `next` field of the previous page' })),
   id: Type.Optional(Type.String({ description: 'Returns only this job, in any state and with more of its value' })),
+  text: Type.Optional(
+    Type.String({ description: 'Returns only jobs with this text in their ID, name, value, headers or error' }),
+  ),
+  where: recordFilter.where,
 });
 export type JobQuery = Shape<typeof JobQuery>;
 
@@ -41,7 +46,11 @@ export type JobView = Shape<typeof JobView>;
 
 export const JobPage = Type.Object({
   jobs: Type.Array(JobView, { description: 'Dead and completed jobs newest first, and others by due time' }),
-  next: Type.Optional(Type.String({ description: 'Absent on the last page' })),
+  next: Type.Optional(
+    Type.String({
+      description: 'Absent on the last page. A search returns after about a second, so a page can be empty',
+    }),
+  ),
 });
 export type JobPage = Shape<typeof JobPage>;
 

@@ -38,7 +38,7 @@ export const RecordView = Type.Object(
 );
 export type RecordView = Shape<typeof RecordView>;
 
-const filter = {
+export const recordFilter = {
   partition: Type.Optional(count('The partition to read. Defaults to all partitions')),
   key: Type.Optional(Type.String({ description: 'Return only records with exactly this key' })),
   text: Type.Optional(
@@ -55,11 +55,11 @@ const filter = {
   ),
 };
 
-export const LiveQuery = Type.Object(filter);
+export const LiveQuery = Type.Object(recordFilter);
 export type LiveQuery = Shape<typeof LiveQuery>;
 
 export const RecordQuery = Type.Object({
-  ...filter,
+  ...recordFilter,
   from: Type.Optional(oneOf(['newest', 'oldest'], 'Where to start if neither offset nor time is given')),
   offset: Type.Optional(count('The offset to start from')),
   time: Type.Optional(time('The timestamp to start from')),
@@ -112,6 +112,24 @@ export const Resend = Type.Object(
   { additionalProperties: false },
 );
 export type Resend = Shape<typeof Resend>;
+
+export const Replay = Type.Object(
+  {
+    source: Type.String({ description: 'The dead-letter topic. Requires READ on it' }),
+    sourceId: Type.Optional(Type.String({ description: 'Rejects the request if the topic now has another ID' })),
+    records: Type.Array(Type.Object({ partition: count(), offset: count() }, { additionalProperties: false }), {
+      minItems: 1,
+      maxItems: 500,
+    }),
+  },
+  { additionalProperties: false },
+);
+export type Replay = Shape<typeof Replay>;
+
+export const Replayed = Type.Object({
+  count: count('The number of copies. It omits the records that retention or compaction has deleted'),
+});
+export type Replayed = Shape<typeof Replayed>;
 
 export const RecordPart = Type.Object({
   topic: Type.String(),

@@ -2,9 +2,6 @@
 import type { QueueStatus, QueueSummary } from '@tidelog/operations/views';
 import { countOf, countText, durationText } from './format.ts';
 
-/** The most jobs that one request redrives, because the console runs inside the broker. */
-export const maxRedriven = 1000;
-
 export interface QueueState {
   readonly tone: 'good' | 'warn' | 'quiet';
   readonly label: string;

@@ -42,19 +42,40 @@ export async function readRecords(context: SearchContext, request: RecordsReques
  */
 export async function readRecord(kafka: Kafka, position: TopicPartition & { offset: number }): Promise<BatchRecord> {
   const { topic, partition, offset } = position;
-  const query = { topic, partition, offset, isolation: 'read_uncommitted', limit: 1 } as const;
-  const range = (await searchRanges(kafka, query)).ranges.get(partition);
-  if (range === undefined) {
-    throw new KafkaError('LEADER_NOT_AVAILABLE', `${topic}-${partition} has no available leader`, { retriable: true });
-  }
-  if (range.from === offset && offset < range.to) {
-    const options = { direction: 'forward', isReadCommitted: false, fetchBytes: 1, firstWindow: 1 } as const;
-    const reader = new PartitionReader(kafka.cluster, { topic, partition, ...options });
-    const { records } = await reader.read({ from: offset, to: offset + 1 });
-    for await (const [record] of records) if (record !== undefined) return record;
-  }
+  for await (const [record] of readRecordsAt(kafka, { topic, partition }, [offset]))
+    if (record !== undefined) return record;
   const detail = `${topic}-${partition} has no record at offset ${offset}. Retention or compaction may have deleted it`;
   throw new RequestError(404, 'RECORD_NOT_FOUND', detail);
+}
+
+/**
+ * Yields the records at the given offsets of a partition in offset order, and omits those that no longer exist. As with
+ * `readRecord`, their transactions may be open or aborted.
+ */
+export async function* readRecordsAt(
+  kafka: Kafka,
+  source: TopicPartition,
+  offsets: readonly number[],
+): AsyncGenerator<BatchRecord[]> {
+  const range = await availableRange(kafka, source);
+  // A response always has at least one batch.
+  const fetchBytes = offsets.length === 1 ? 1 : 256 * 1024;
+  const options = { direction: 'forward', isReadCommitted: false, fetchBytes, firstWindow: 1 } as const;
+  const reader = new PartitionReader(kafka.cluster, { ...source, ...options });
+  const wanted = new Set(offsets);
+  let rest = offsets.filter((offset) => offset >= range.from && offset < range.to);
+  while (rest.length > 0) {
+    const { records, edge } = await reader.read({ from: Math.min(...rest), to: Math.max(...rest) + 1 });
+    for await (const group of records) yield group.filter(({ offset }) => wanted.has(offset));
+    rest = rest.filter((offset) => offset >= edge);
+  }
+}
+
+async function availableRange(kafka: Kafka, { topic, partition }: TopicPartition): Promise<OffsetRange> {
+  const query = { topic, partition, isolation: 'read_uncommitted', limit: 1 } as const;
+  const range = (await searchRanges(kafka, query)).ranges.get(partition);
+  if (range !== undefined) return range;
+  throw new KafkaError('LEADER_NOT_AVAILABLE', `${topic}-${partition} has no available leader`, { retriable: true });
 }
 
 class RecordSearch {

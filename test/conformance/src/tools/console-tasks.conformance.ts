@@ -3,7 +3,7 @@
  * permissions that each test grants her. Eve may only look.
  */
 import { resolve } from 'node:path';
-import { Kafka, type Acl } from '@tidelog/client';
+import { Kafka, UnrecoverableError, type Acl } from '@tidelog/client';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -273,5 +273,87 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await checkLayout(alice);
     await open(eve, 'topics/pay.cards/access');
     await eve.getByText('--operation DESCRIBE --cluster').waitFor();
+  });
+
+  test('filters dead letters by their error, and replays the previewed ones to the replay topic', async () => {
+    const [failed, replay] = ['orders.billing.failed', 'orders.billing.replay'];
+    await kafka.admin.createTopics({ [failed]: { partitions: 2 }, [replay]: { partitions: 1 } });
+    const letterOf = (n: number) => {
+      const error = n % 2 === 0 ? 'Error: unknown item' : 'Error: database is down';
+      return { key: `o-${n}`, value: `{"n":${n}}`, headers: { 'event-id': `e-${n}`, 'dead-letter-error': error } };
+    };
+    await kafka.producer().send(
+      failed,
+      Array.from({ length: 1200 }, (_, n) => letterOf(n)),
+    );
+    await allow('alice', failed, 'READ');
+    await allow('alice', replay, 'WRITE');
+    const preview = async (page: Page): Promise<Locator> => {
+      await open(page, `topics/${failed}`);
+      await page.locator('td', { hasText: 'Error: unknown item' }).first().waitFor();
+      await page.getByLabel('Contains').fill('database');
+      await page.getByText('50 matches on this page').waitFor();
+      await checkLayout(page);
+      await button(page, 'Replay matches').click();
+      await page.getByText('600 dead letters selected').waitFor();
+      await expect.poll(() => page.getByLabel('Target topic').inputValue(), patiently).toBe(replay);
+      return page.getByRole('dialog');
+    };
+    await button(await preview(eve), 'Replay 600 dead letters').click();
+    await eve.getByText(`--operation WRITE --topic ${replay}`).waitFor();
+
+    const dialog = await preview(alice);
+    await dialog.getByText('The dead letters remain').waitFor();
+    await kafka.producer().send(failed, letterOf(1201));
+    await dialog.getByRole('checkbox', { name: '{"n":1}' }).uncheck();
+    await checkLayout(alice);
+    await button(dialog, 'Replay 599 dead letters').click();
+    await dialog.getByText('Replayed 599 of 599').waitFor();
+    await checkLayout(alice);
+    const read = (topic: string) => Array.fromAsync(kafka.consumer({ topics: [topic], stopAtEnd: true }));
+    const copies = (await read(replay)).map(({ key, headers }) => `${String(key)} ${JSON.stringify(headers)}`);
+    const expected = Array.from({ length: 599 }, (_, index) => 2 * index + 3).map(
+      (n) => `o-${n} {"event-id":"e-${n}"}`,
+    );
+    expect(copies.toSorted()).toEqual(expected.toSorted());
+    expect(await read(failed)).toHaveLength(1201);
+
+    await button(dialog, 'Close').click();
+    await button(alice, /^Record /)
+      .first()
+      .click();
+    await button(alice, 'Replay').click();
+    await button(alice, 'Replay 1 dead letter').click();
+    await alice.getByText('Replayed 1 of 1').waitFor();
+  });
+
+  test('finds a dead job by its data, and retries those with one error', async () => {
+    const queue = kafka.queue<{ to: string }>('emails');
+    await queue.addBulk(
+      Array.from({ length: 60 }, (_, n) => ({ value: { to: `user${n}@example.com` }, id: `job-${n}` })),
+    );
+    const fail = ({ id }: { id: string }) =>
+      Promise.reject(new UnrecoverableError(id.endsWith('0') ? 'bounced' : 'timeout'));
+    const worker = queue.work(fail, { onFailed: () => undefined });
+    await expect.poll(async () => (await queue.describe())?.dead, patiently).toBe(60);
+    await worker.close();
+    await allow('alice', 'emails', 'READ', 'WRITE');
+    await open(alice, 'queues/emails/dead');
+    await alice.getByLabel('Filter').fill('value.to = user3@example.com');
+    await expect.poll(() => alice.locator('.jobs > li a').allInnerTexts(), patiently).toEqual(['job-3']);
+    await checkLayout(alice);
+    const retry = async (page: Page): Promise<void> => {
+      await open(page, 'queues/emails/dead');
+      await page.getByLabel('Data or error contains').fill('bounced');
+      await button(page, 'Retry matches').click();
+      await page.getByText('6 jobs selected').waitFor();
+      await checkLayout(page);
+      await button(page, 'Retry 6 jobs').click();
+    };
+    await retry(eve);
+    await eve.getByText('--operation WRITE --topic emails').waitFor();
+    await retry(alice);
+    await alice.getByText('Retried 6 of 6 jobs').waitFor();
+    expect(await queue.describe()).toMatchObject({ dead: 54, waiting: 6 });
   });
 });

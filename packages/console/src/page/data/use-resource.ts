@@ -16,11 +16,13 @@ export interface Resource<T> {
   readonly refresh: () => void;
 }
 
-export interface ResourceOptions {
+export interface ResourceOptions<T> {
   /** The polling interval. With `false`, the resource loads once and again after each action. */
   readonly everyMs?: number | false;
   /** Keeps showing the previous path's data until the new path has loaded. */
   readonly keepsOld?: boolean;
+  /** Replaces the GET request, for a resource that takes several. */
+  readonly load?: (path: string, signal: AbortSignal) => Promise<T>;
 }
 
 /**
@@ -44,11 +46,14 @@ async function fetchTimed<T>(path: string, signal: AbortSignal): Promise<T> {
   return response;
 }
 
-export function useResource<T>(path: string, { everyMs = 5000, keepsOld }: ResourceOptions = {}): Resource<T> {
+export function useResource<T>(
+  path: string,
+  { everyMs = 5000, keepsOld, load = fetchTimed<T> }: ResourceOptions<T> = {},
+): Resource<T> {
   const { data, error, dataUpdatedAt, isFetching, refetch } = useQuery<T>({
     queryKey: [path],
     queryFn: ({ signal }) =>
-      fetchTimed<T>(path, everyMs === false ? signal : AbortSignal.any([signal, AbortSignal.timeout(pollTimeoutMs)])),
+      load(path, everyMs === false ? signal : AbortSignal.any([signal, AbortSignal.timeout(pollTimeoutMs)])),
     refetchInterval: () => everyMs && Math.max(everyMs, Math.min(maxPauseMs, pauseFactor * (tookMs.get(path) ?? 0))),
     ...(keepsOld === true && { placeholderData: keepPreviousData }),
   });

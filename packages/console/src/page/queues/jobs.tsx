@@ -1,19 +1,20 @@
 /** The jobs of a queue in one state or with one ID, and the buttons that change them. */
 import type { QueueStatus } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { JobPage, JobView } from '../../api/queues.ts';
+import type { JobView } from '../../api/queues.ts';
 import { agoText, countOf, countText, durationText } from '../../core/format.ts';
 import { jsonTree } from '../../core/json-tree.ts';
 import { isTruncated, lineOf, textOf } from '../../core/payload-text.ts';
-import { maxRedriven, retentionText } from '../../core/queue-text.ts';
+import { retentionText } from '../../core/queue-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { ModalButton } from '../components/modal-button.tsx';
 import { pathOf } from '../data/api-client.ts';
-import { useResource } from '../data/use-resource.ts';
 import { JsonView } from '../records/record-detail.tsx';
+import { RetryForm, useJobs } from './job-search.tsx';
 
 interface JobsProps {
   readonly queue: string;
@@ -36,8 +37,9 @@ export function relativeText(time: number): string {
 export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
   const id = route.query.get('id') ?? '';
   const after = route.query.get('after') ?? '';
-  const query = new URLSearchParams({ state, ...(id !== '' && { id }), ...(after !== '' && { after }) });
-  const page = useResource<JobPage>(`${pathOf('queues', queue, 'jobs')}?${query}`);
+  const filter = { text: route.query.get('text') ?? '', where: route.query.get('where') ?? '' };
+  const isSearch = filter.text !== '' || filter.where !== '';
+  const page = useJobs(queue, { state, id, after, ...filter });
   const count = id === '' ? status[state] : 0;
   const isFinished = state === 'dead' || state === 'completed';
   return (
@@ -49,19 +51,20 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
           value={id}
           onChange={(text) => replaceQuery(route, { id: text })}
         />
-        {state === 'dead' && count > 0 && <RetryAll queue={queue} count={count} />}
-        {isFinished && <Retention key={state} queue={queue} state={state} bounds={status.retention[state]} />}
-        {state !== 'active' && count > 0 && (
-          <ActionDialog
-            kind="danger"
-            label="Purge"
-            title={`Purge the ${state} jobs`}
-            submitLabel={`Remove ${countOf(count, 'job')}`}
-            change={() => changeOf(queue, 'purge', { state }, ['purge', '--state', state])}
+        {state === 'dead' && (
+          <ModalButton
+            class="primary"
+            label={isSearch ? 'Retry matches' : 'Retry all'}
+            title="Retry dead jobs"
+            isHidden={count === 0}
           >
-            <p>All {state} jobs are removed permanently.</p>
-          </ActionDialog>
+            {(close) => <RetryForm queue={queue} filter={filter} close={close} />}
+          </ModalButton>
         )}
+        {isFinished && <Retention key={state} queue={queue} state={state} bounds={status.retention[state]} />}
+        {/* A purge ignores the filter, so it is not offered next to a filtered list. */}
+        {state !== 'active' && count > 0 && !isSearch && <Purge queue={queue} state={state} count={count} />}
+        {id === '' && <JobFilters route={route} filter={filter} />}
       </div>
       {isFinished && <p class="quiet before">{retentionText(state, status.retention[state])}</p>}
       <Loaded resource={page}>
@@ -70,7 +73,7 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
             {jobs.length === 0 && (
               <p class="quiet">
                 {id === ''
-                  ? `No ${after === '' ? '' : 'more '}${state} jobs.`
+                  ? `No ${after === '' ? '' : 'more '}${state} jobs${isSearch ? ' match' : ''}.`
                   : `No job has this ID. ${retentionText('completed', status.retention.completed)}`}
               </p>
             )}
@@ -87,11 +90,42 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
   );
 }
 
+function JobFilters({ route, filter }: { route: Route; filter: Record<'text' | 'where', string> }): JSX.Element {
+  const set = (name: string) => (text: string) => replaceQuery(route, { [name]: text, after: undefined });
+  return (
+    <div class="filters">
+      <DebouncedInput type="search" label="Data or error contains" value={filter.text} onChange={set('text')} />
+      <DebouncedInput
+        type="search"
+        label="Filter"
+        placeholder="Filter: value.total > 100"
+        value={filter.where}
+        onChange={set('where')}
+      />
+    </div>
+  );
+}
+
+function Purge({ queue, state, count }: Pick<JobsProps, 'queue' | 'state'> & { count: number }): JSX.Element {
+  return (
+    <ActionDialog
+      kind="danger"
+      label="Purge"
+      title={`Purge the ${state} jobs`}
+      submitLabel={`Remove ${countOf(count, 'job')}`}
+      change={() => changeOf(queue, 'purge', { state }, ['purge', '--state', state])}
+    >
+      <p>All {state} jobs are removed permanently.</p>
+    </ActionDialog>
+  );
+}
+
 export function PageLinks({ route, next }: { route: Route; next: string | undefined }): JSX.Element {
+  const linkAfter = (after?: string): string => linkTo(route.parts, { ...Object.fromEntries(route.query), after });
   return (
     <p class="fields after">
-      {route.query.has('after') && <a href={linkTo(route.parts)}>First page</a>}
-      {next !== undefined && <a href={linkTo(route.parts, { after: next })}>Next page</a>}
+      {route.query.has('after') && <a href={linkAfter()}>First page</a>}
+      {next !== undefined && <a href={linkAfter(next)}>Next page</a>}
     </p>
   );
 }
@@ -115,20 +149,6 @@ function Retention({ queue, state, bounds }: RetentionProps): JSX.Element {
       <label class="field">
         Age in milliseconds <input type="number" min="1" name="ageMs" defaultValue={bounds.ageMs} />
       </label>
-    </ActionDialog>
-  );
-}
-
-function RetryAll({ queue, count }: { queue: string; count: number }): JSX.Element {
-  const max = Math.min(count, maxRedriven);
-  return (
-    <ActionDialog
-      kind="primary"
-      label={count > max ? `Retry the oldest ${countText(max)}` : 'Retry all'}
-      submitLabel={`Retry ${countOf(max, 'job')}`}
-      change={() => changeOf(queue, 'redrive', { max }, ['redrive', `--max ${max}`])}
-    >
-      <p>The jobs return to the queue with their attempts reset, and the workers run them again.</p>
     </ActionDialog>
   );
 }

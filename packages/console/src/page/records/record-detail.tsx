@@ -8,11 +8,13 @@ import { jsonTree, type JsonTree } from '../../core/json-tree.ts';
 import { bestForm, hexText, isTruncated, lineOf, textOf, type Form } from '../../core/payload-text.ts';
 import { recordLine } from '../../core/record-export.ts';
 import { linkTo } from '../app/route.ts';
+import { ModalButton } from '../components/modal-button.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { useCopy } from '../components/use-copy.ts';
 import { pathOf, request } from '../data/api-client.ts';
 import { saveFile } from '../data/save-file.ts';
 import { useAction } from '../data/use-action.ts';
+import { letterOf, ReplayForm } from './replay.tsx';
 import { linkToRecord, ResendRecord } from './resend-record.tsx';
 
 /** A JSON payload below this size is initially fully expanded. */
@@ -31,7 +33,13 @@ export function RecordDetail({ topic, record }: { topic: string; record: RecordV
         </p>
         <CopyButton label="Copy record" text={() => recordLine(topic, record)} />
         <CopyButton label="Copy link" text={() => new URL(linkToRecord(source), location.href).href} />
-        <ResendRecord source={source} />
+        {letterOf(record) === undefined ? (
+          <ResendRecord source={source} />
+        ) : (
+          <ModalButton class="small" label="Replay" title={`Replay dead letter ${partition}@${offset}`}>
+            {(close) => <ReplayForm topic={topic} source={[record]} close={close} />}
+          </ModalButton>
+        )}
       </div>
       {value === null && <p>This record is a tombstone. In a compacted topic, it deletes its key.</p>}
       {value !== null && <Part of={{ ...source, part: 'value' }} payload={value} />}

@@ -56,6 +56,11 @@ export function searchQueryOf(filter: RecordFilter): SearchQuery {
   return { ...positions[from], ...conditionsOf(filter), ...(cursor !== '' && { cursor }) };
 }
 
+/** Returns the query for all pages of the view, oldest first. */
+export function wholeQueryOf(filter: RecordFilter): SearchQuery {
+  return searchQueryOf({ ...filter, from: filter.from === 'newest' ? 'oldest' : filter.from, cursor: '' });
+}
+
 export function liveQueryOf(filter: RecordFilter): string {
   const fields = Object.entries(conditionsOf(filter));
   return new URLSearchParams(fields.map(([name, value]) => [name, String(value)])).toString();
@@ -72,7 +77,12 @@ function conditionsOf({ partition, text, key, where, showsUncommitted }: RecordF
 }
 
 export function commandOf(topic: string, filter: RecordFilter): string {
-  const { partition, key, text, where, showsUncommitted, isLive } = filter;
+  return `consume ${topic}${optionsOf(filter)}${filter.isLive ? '' : ' --exit'}`;
+}
+
+/** Returns the options that select the view's records, each with a leading space. */
+export function optionsOf(filter: RecordFilter): string {
+  const { partition, key, text, where, showsUncommitted } = filter;
   const options = {
     partition,
     from: startOptionOf(filter),
@@ -82,8 +92,7 @@ export function commandOf(topic: string, filter: RecordFilter): string {
     'isolation-level': showsUncommitted ? 'read_uncommitted' : '',
   };
   const given = Object.entries(options).filter(([, value]) => value !== '');
-  const words = given.map(([name, value]) => ` --${name} ${shellWord(value)}`);
-  return `consume ${topic}${words.join('')}${isLive ? '' : ' --exit'}`;
+  return given.map(([name, value]) => ` --${name} ${shellWord(value)}`).join('');
 }
 
 function startOptionOf({ from, at, partition, isLive }: RecordFilter): string {

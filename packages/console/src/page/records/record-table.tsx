@@ -5,6 +5,7 @@ import type { RecordView } from '../../api/records.ts';
 import { clockText } from '../../core/format.ts';
 import { lineOf } from '../../core/payload-text.ts';
 import { RecordDetail } from './record-detail.tsx';
+import { letterOf } from './replay.tsx';
 
 export const keyOf = ({ partition, offset }: RecordView): string => `${partition}@${offset}`;
 
@@ -51,6 +52,7 @@ interface RecordRowProps {
 function RecordRow({ topic, record, isOpen, toggle }: RecordRowProps): JSX.Element {
   const { partition, offset, timestamp, key, value } = record;
   const time = new Date(timestamp);
+  const error = letterOf(record)?.error;
   return (
     <>
       <tr class={isOpen ? 'open' : ''} onClick={toggle}>
@@ -64,7 +66,14 @@ function RecordRow({ topic, record, isOpen, toggle }: RecordRowProps): JSX.Eleme
           </button>
         </td>
         <td class="mono key">{key === null ? <i>null</i> : lineOf(key)}</td>
-        <td class="mono value">{value === null ? <i>tombstone</i> : lineOf(value)}</td>
+        <td class="mono value">
+          {error !== undefined && (
+            <span class="error" title={error}>
+              {error}
+            </span>
+          )}
+          {value === null ? <i>tombstone</i> : lineOf(value)}
+        </td>
       </tr>
       {isOpen && (
         <tr class="detail">

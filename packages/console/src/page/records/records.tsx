@@ -10,15 +10,26 @@ import { goTo, replaceQuery, type Route } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Skeleton } from '../components/loaded.tsx';
+import { ModalButton } from '../components/modal-button.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
 import { saveFile } from '../data/save-file.ts';
 import { useLiveRecords, type Live } from '../data/use-live-records.ts';
 import { useRecordSearch } from '../data/use-record-search.ts';
-import { commandOf, filterOf, isSearch, liveQueryOf, searchQueryOf, type RecordFilter } from './record-filter.ts';
+import {
+  commandOf,
+  filterOf,
+  isSearch,
+  liveQueryOf,
+  optionsOf,
+  searchQueryOf,
+  wholeQueryOf,
+  type RecordFilter,
+} from './record-filter.ts';
 import { keyOf, RecordTable } from './record-table.tsx';
 import { RecordTools } from './record-tools.tsx';
+import { letterOf, ReplayForm } from './replay.tsx';
 import { PageNotes, SearchProgress } from './search-status.tsx';
 import { WriteRecord } from './write-record.tsx';
 
@@ -58,6 +69,7 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
           {isWriting ? 'Close' : 'Produce record'}
         </button>
       </RecordTools>
+      {!isLive && <DeadLetterTools topic={topic.name} choice={choice} records={records} />}
       {isWriting && <WriteRecord topic={topic} onWritten={search.restart} />}
       {isInvalid && <FilterHelp error={problem.detail} />}
       {!isInvalid && isLive && <LiveState live={live} />}
@@ -79,6 +91,32 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
       </div>
       <CommandFooter text={commandOf(topic.name, choice)} />
     </>
+  );
+}
+
+function DeadLetterTools({
+  topic,
+  choice,
+  records,
+}: {
+  topic: string;
+  choice: RecordFilter;
+  records: readonly RecordView[];
+}) {
+  if (!records.some((record) => letterOf(record) !== undefined)) return null;
+  return (
+    <div class="tools">
+      <ModalButton
+        class="primary"
+        label={isSearch(choice) ? 'Replay matches' : 'Replay all'}
+        title="Replay dead letters"
+      >
+        {(close) => (
+          <ReplayForm topic={topic} source={wholeQueryOf(choice)} options={optionsOf(choice)} close={close} />
+        )}
+      </ModalButton>
+      <span class="quiet">To replay only some dead letters, search for their error or data with Contains.</span>
+    </div>
   );
 }
 

@@ -1,0 +1,68 @@
+import { Kafka, UnrecoverableError } from '@tidelog/client';
+import { silentLogger } from '@tidelog/base';
+import { createCluster, type TestCluster } from '@tidelog/testing';
+import type { Command } from 'commander';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { runCommand } from '../testing/formatted-nodes.ts';
+import { addQueues } from './queues.ts';
+import { addTopics } from './topics.ts';
+
+let cluster: TestCluster;
+let kafka: Kafka;
+beforeAll(async () => {
+  cluster = await createCluster();
+  kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
+});
+afterAll(async () => {
+  await kafka.close();
+  await cluster.close();
+});
+
+async function run(line: string): Promise<string> {
+  using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  using _ = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  const add = (program: Command): void => [addTopics, addQueues].forEach((one) => one(program));
+  await runCommand(add, ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  return log.mock.calls.flat().join('\n');
+}
+
+const read = (topic: string) => Array.fromAsync(kafka.consumer({ topics: [topic], stopAtEnd: true }));
+
+test("a replay copies a consumer's matching dead letters without their headers, and leaves them in place", async () => {
+  const [deadLetter, replay] = ['failed', 'orders.billing.replay'];
+  await kafka.admin.createTopics({ orders: {}, [deadLetter]: {}, [replay]: {} });
+  await kafka.producer().send(
+    'orders',
+    ['down', 'invalid', 'down'].map((value, n) => ({ key: `o-${n}`, value, headers: { trace: 't' } })),
+  );
+  await using consumer = kafka.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true });
+  await consumer.run(({ value }) => Promise.reject(new Error(`cause:${String(value)}`)), { attempts: 1, deadLetter });
+  await kafka.producer().send(deadLetter, { value: 'cause:down, but not a dead letter' });
+  const command = 'topics replay failed --contains cause:down --yes';
+  expect(await run(`${command} --dry-run`)).toMatch(/Selected 2 dead letters.*2 +cause:down/s);
+  await expect(run(command)).rejects.toThrow(`--to ${replay}`);
+  await expect(run(`${command} --to failed`)).rejects.toThrow('into the same topic');
+  await expect(run(`${command} --to missing`)).rejects.toThrow('Cannot describe topic missing');
+  expect(await run(`${command} --to ${replay}`)).toMatch(/Replayed 2 of 2.*The dead letters remain/s);
+  const copies = (await read(replay)).map(({ key, value, headers }) => [String(key), String(value), headers.toJSON()]);
+  expect(copies).toEqual(['o-0', 'o-2'].map((key) => [key, 'down', { trace: 't' }]));
+  expect(await read(deadLetter)).toHaveLength(4);
+  expect((await kafka.admin.listGroups()).map(({ groupId }) => groupId)).toEqual(['billing']);
+});
+
+test('jobs are found by their data beyond the first page, and redriven by their error', async () => {
+  const queue = kafka.queue<{ n: number }>('emails');
+  await queue.addBulk(Array.from({ length: 600 }, (_, n) => ({ value: { n }, id: `job-${n}` })));
+  expect(await run('queues jobs emails --filter value.n=599')).toMatch(/^[^\n]*\n\s*job-599 [^\n]*$/);
+  await queue.purge();
+  await queue.addBulk([1, 2, 3].map((n) => ({ value: { n }, id: `job-${n}` })));
+  const fail = ({ id }: { id: string }) =>
+    Promise.reject(new UnrecoverableError(id === 'job-2' ? 'bounced' : 'timeout'));
+  const worker = queue.work(fail, { onFailed: () => undefined });
+  await expect.poll(async () => (await queue.describe())?.dead, { timeout: 60_000 }).toBe(3);
+  await worker.close();
+  expect(await run('queues redrive emails --contains timeout --dry-run')).toContain('Would move 2 dead jobs');
+  expect(await run('queues redrive emails --contains nothing')).toContain('Moved 0 dead jobs');
+  expect(await run('queues redrive emails --contains timeout')).toContain('Moved 2 dead jobs');
+  expect((await Array.fromAsync(queue.dead())).map(({ id }) => id)).toEqual(['job-2']);
+});
