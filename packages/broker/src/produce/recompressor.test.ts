@@ -197,3 +197,25 @@ test('a waiting batch counts toward queued.max.request.bytes, unless it waits fo
   running[2]?.resolve();
   expect(await delayed).toMatchObject({ baseOffset: 2 });
 });
+
+test('throttled batches continue in order, and each waits for its quota only once', async () => {
+  const { world, running, started } = heldPool();
+  const { standalone, produce, stored } = await start(slowGzip, world);
+  const entity = [{ entityType: 'client-id', entityName: 'test' }];
+  // The credit is 11 ms, and each of the following milliseconds delays the next batch by one second.
+  const quota = { type: 'clientQuota', entity, key: 'request_percentage', value: 0.1, remove: false } as const;
+  standalone.commit(quota);
+  let releases = 0;
+  const values = ['a', 'b', 'c', 'd'];
+  const requests = values.map((value) => produce(batchOf([value]), { releaseWrite: () => void releases++ }));
+  for (const index of values.keys()) {
+    await started(index + 1);
+    running[index]?.resolve();
+    await requests[index];
+    await until(() => releases === 3, 'the other batches to be throttled');
+    // A changed quota starts without debt.
+    standalone.commit({ ...quota, value: quota.value / (index + 2) });
+  }
+  expect(releases).toBe(3);
+  expect(valuesIn(await stored())).toEqual(['0:a', '1:b', '2:c', '3:d']);
+});

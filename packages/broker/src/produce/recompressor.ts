@@ -5,7 +5,7 @@
  * records, but 230 ms for crafted ones at level 9. Only a batch that is cheap even in the worst case is therefore
  * compressed on the event loop. Any other batch waits for a thread of the pool, which also bounds the memory.
  */
-import { must, runSteps, Scheduler, type Chunks, type Steps, type World } from '@tidelog/base';
+import { getOrCreate, must, runSteps, Scheduler, type Chunks, type Steps, type World } from '@tidelog/base';
 import { Semaphore, type LogConfig, type RecompressedRecords } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import {
@@ -38,11 +38,6 @@ interface RecompressorDeps {
   readonly replicas: Pick<Replicas, 'deadlines'>;
 }
 
-interface PrincipalQueue {
-  readonly turn: Semaphore;
-  batches: number;
-}
-
 type RecompressionSteps<Result> = Steps<Result, Promise<void>>;
 
 /** The largest size and level at which each codec needs at most about 5 ms, whatever the content. */
@@ -68,7 +63,9 @@ export class Recompressor {
   readonly #scheduler: Scheduler;
   readonly #threads = new Semaphore(maxThreads);
   /** Each principal uses one thread at a time, so its slow batches do not delay those of other principals. */
-  readonly #principals = new Map<string, PrincipalQueue>();
+  readonly #principals = new KeyedQueues();
+  /** The batches that wait for each quota. Only the first checks it, so that they do not all retry at once. */
+  readonly #throttled = new KeyedQueues();
 
   constructor(deps: RecompressorDeps) {
     this.#deps = deps;
@@ -81,36 +78,38 @@ export class Recompressor {
     return payload && { codec: batch.to, payload };
   }
 
+  /** The quota is checked when the batch's turn has come, because the batches before it may have used it up. */
   *#afterWaiting(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | undefined> {
+    const result = yield* this.#withThread(this.#unlessThrottled(batch, context), context);
+    if (result !== 'throttled') return result;
+    // The writes of other clients must not wait for the memory of a throttled request.
+    context.releaseWrite();
+    const quotaId = this.#deps.quotas.idOf('request_percentage', context);
+    return yield* this.#throttled.run(quotaId, this.#afterQuota(batch, context), context);
+  }
+
+  *#unlessThrottled(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | 'throttled'> {
+    return this.#deps.quotas.taskDelayMs(context) > 0 ? 'throttled' : yield* this.#inThreadPool(batch, context);
+  }
+
+  *#afterQuota(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | undefined> {
     const { quotas, replicas } = this.#deps;
-    for (;;) {
-      const result = yield* this.#inTurn(this.#inThreadPool(batch, context), context);
-      if (result !== 'overQuota') return result;
-      // The writes of other clients must not wait for the memory of a throttled request.
-      context.releaseWrite();
-      if (!(yield* waitForQuota(replicas.deadlines, context, () => quotas.taskDelayMs(context)))) return undefined;
-      context.chargeWrite();
-    }
+    if (!(yield* waitForQuota(replicas.deadlines, context, () => quotas.taskDelayMs(context)))) return undefined;
+    context.chargeWrite();
+    return yield* this.#withThread(this.#inThreadPool(batch, context), context);
   }
 
   /** Runs the steps when the principal's earlier batches are done and a thread is free. */
-  *#inTurn<Result>(steps: RecompressionSteps<Result>, context: RequestContext): RecompressionSteps<Result | undefined> {
-    const { principal } = context;
-    const queue = this.#principals.get(principal) ?? { turn: new Semaphore(1), batches: 0 };
-    this.#principals.set(principal, queue);
-    const onCancel = (cancel: () => void): void => context.onClose(cancel);
-    queue.batches++;
-    try {
-      return yield* queue.turn.runSteps(this.#threads.runSteps(steps, onCancel), onCancel);
-    } finally {
-      queue.batches--;
-      if (queue.batches === 0) this.#principals.delete(principal);
-    }
+  #withThread<Result>(
+    steps: RecompressionSteps<Result>,
+    context: RequestContext,
+  ): RecompressionSteps<Result | undefined> {
+    const withThread = this.#threads.runSteps(steps, (cancel) => context.onClose(cancel));
+    return this.#principals.run(context.principal, withThread, context);
   }
 
-  *#inThreadPool(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer | 'overQuota'> {
+  *#inThreadPool(batch: Recompression, context: RequestContext): RecompressionSteps<Buffer> {
     const { world, quotas } = this.#deps;
-    if (quotas.taskDelayMs(context) > 0) return 'overQuota';
     const { to, level } = batch;
     // Decompression, and a codec without its native library, still use the event loop.
     if (this.#scheduler.mustYield) yield this.#scheduler.yield();
@@ -120,6 +119,27 @@ export class Recompressor {
     const compressed = yield* resultOf(compressing);
     context.throttle(quotas.recordTaskTime(context, world.clock.monotonic() - startedAt));
     return compressed;
+  }
+}
+
+/** Runs the tasks with the same key one at a time, in order. */
+class KeyedQueues {
+  readonly #queues = new Map<string, { readonly turn: Semaphore; tasks: number }>();
+
+  /** Returns undefined if the connection closes before the task's turn. */
+  *run<Result>(
+    key: string,
+    steps: RecompressionSteps<Result>,
+    context: RequestContext,
+  ): RecompressionSteps<Result | undefined> {
+    const queue = getOrCreate(this.#queues, key, () => ({ turn: new Semaphore(1), tasks: 0 }));
+    queue.tasks++;
+    try {
+      return yield* queue.turn.runSteps(steps, (cancel) => context.onClose(cancel));
+    } finally {
+      queue.tasks--;
+      if (queue.tasks === 0) this.#queues.delete(key);
+    }
   }
 }
 
