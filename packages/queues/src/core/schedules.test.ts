@@ -52,12 +52,12 @@ test('a stored schedule with another offset still fires, and can be declared aga
   expect(schedules.nextAt).toBe(53 * 60_000);
 });
 
-test("only one of a quota's throttled schedules is retried at a time, and all fire afterward", () => {
+test("only the first of a quota's throttled schedules is retried, and all fire afterward", () => {
   const schedules = declared({ id: 'a1' }, { id: 'a2' }, { id: 'a3' }, { id: 'b', principal: 'User:b' });
   const isThrottled = ({ principal }: Schedule): boolean => principal === 'User:a';
   expect(fireDue(schedules, hourMs, isThrottled).fired).toEqual(['b']);
   const retried = [1, 2, 3].map((seconds) => fireDue(schedules, hourMs + 1000 * seconds, isThrottled).attempted);
-  expect(retried.map(String).sort()).toEqual(['a1', 'a2', 'a3']);
+  expect(retried).toEqual([['a1'], ['a1'], ['a1']]);
   expect(fireDue(schedules, hourMs + 3999, () => false).fired).toEqual([]);
   expect(fireDue(schedules, hourMs + 4000, () => false).fired).toEqual(['a1', 'a2', 'a3']);
   expect(schedules.nextAt).toBe(2 * hourMs);
