@@ -66,7 +66,7 @@ export class RecordSearch {
     };
     const verdict = await this.#filter.check(record, decoded);
     if (verdict === 'unknown') this.#unchecked++;
-    if (verdict !== 'match') return undefined;
+    if (verdict !== 'matched') return undefined;
     if (!this.#printsDecoded) return message;
     const { topic, partition, offset, timestamp, headers, deliveryCount } = message as ShareMessage;
     const shown = { topic, partition, offset, timestamp, headers, deliveryCount };

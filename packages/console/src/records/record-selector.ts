@@ -62,7 +62,7 @@ export class RecordSelector {
       if (this.#scheduler.mustYield) await this.#scheduler.yield();
       const decoded = decodings[checked++] ?? {};
       const verdict = await this.#filter.check(record, decoded);
-      if (verdict === 'match') matches.push(recordView(partition, record, decoded));
+      if (verdict === 'matched') matches.push(recordView(partition, record, decoded));
       if (verdict === 'unknown') unreadable++;
     }
     return { matches, checked, unreadable };

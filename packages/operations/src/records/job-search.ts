@@ -27,7 +27,7 @@ export async function findJobs(queue: Queue<Buffer>, search: JobSearch): Promise
   let next = search.after;
   do {
     const page = await queue.list({ state, after: next, signal, limit: filter.isFiltering ? scannedPageSize : limit });
-    for (const job of page.jobs) if ((await filter.check(recordOf(job))) === 'match') jobs.push(job);
+    for (const job of page.jobs) if ((await filter.check(recordOf(job))) === 'matched') jobs.push(job);
     next = page.next;
     if (isOver?.() === true) break;
   } while (filter.isFiltering && next !== undefined && jobs.length < limit);

@@ -24,7 +24,7 @@ export interface DecodedParts {
 }
 
 /** `unknown` is a record that did not match, but that was too large or could not be decoded for a complete check. */
-export type FilterVerdict = 'match' | 'mismatch' | 'unknown';
+export type FilterVerdict = 'matched' | 'unmatched' | 'unknown';
 
 const maxSearchedBytes = 1024 * 1024;
 const maxSearchedHeaders = 100;
@@ -55,8 +55,8 @@ export class RecordFilter {
     const text = new SearchableRecord(record, decoded);
     const isMatch =
       this.#hasKeyAndText(text) && (this.#filter === undefined || (await this.#meets(this.#filter, text)));
-    if (isMatch) return 'match';
-    return text.isPartial ? 'unknown' : 'mismatch';
+    if (isMatch) return 'matched';
+    return text.isPartial ? 'unknown' : 'unmatched';
   }
 
   #hasKeyAndText(record: SearchableRecord): boolean {
