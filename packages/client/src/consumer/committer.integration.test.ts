@@ -264,3 +264,25 @@ test('a commit for a lost partition does not share the request of a commit from 
   expect(statuses).toEqual(['fulfilled', 'rejected', 'fulfilled']);
   expect(await admin.committedOffsets(group)).toEqual({ epochs: { 0: 3 } });
 });
+
+test('a commit of the processed offsets does not share a request from before an explicit commit', async () => {
+  const { kafka } = shared;
+  await using consumer = kafka.consumer({ ...(await filled('around')), commit: 'manual' });
+  const zero = [{ topic: 'around', partition: 0, offset: 0 }];
+  for await (const message of consumer) {
+    await Promise.all([consumer.commit(message), consumer.commit(zero), consumer.commit()]);
+    break;
+  }
+  expect(await kafka.admin.committedOffsets('around')).toEqual({ around: { 0: 1 } });
+});
+
+test('a waiting commit of the processed offsets does not count on a rejected request', async () => {
+  const { kafka, servers } = shared;
+  await using consumer = kafka.consumer({ ...(await filled('rejected')), commit: 'manual' });
+  using _denied = servers.intercept({ api: 'OffsetCommit', group: 'rejected', error: 'GROUP_AUTHORIZATION_FAILED' });
+  for await (const message of consumer) {
+    const results = await Promise.allSettled([consumer.commit(message), consumer.commit()]);
+    expect(results).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
+    break;
+  }
+});

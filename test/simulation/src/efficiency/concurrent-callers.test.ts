@@ -55,6 +55,30 @@ test('the offset commits of a connection share round trips, and a later, lower o
   expect(await cluster.run(() => kafka.admin.committedOffsets('g'))).toEqual({ t: { 0: 51 } });
 });
 
+test('concurrent handlers that commit each message share round trips', async () => {
+  const { cluster, kafka } = await start();
+  const partitions = 20;
+  const records = range(5 * partitions).map((index) => ({ partition: index % partitions, value: 'x' }));
+  const times: Millis[] = [];
+  await cluster.run(async () => {
+    await kafka.admin.createTopics({ wide: { partitions, replicationFactor: 3 } });
+    await kafka.producer().send('wide', records);
+    const consumer = kafka.consumer({ group: 'g', topics: ['wide'], from: 'earliest', commit: 'manual' });
+    await consumer.run(
+      async (message) => {
+        await cluster.sleep(message.partition);
+        const startedAt = cluster.now;
+        await consumer.commit(message);
+        times.push(cluster.now - startedAt);
+        expect(consumer.uncommittedOffsets().map(({ partition }) => partition)).not.toContain(message.partition);
+        if (times.length === records.length) consumer.stop();
+      },
+      { concurrency: partitions },
+    );
+  });
+  expect(Math.max(...times)).toBeLessThan(3 * rttMs);
+});
+
 test.for(['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'InitProducerId', 'AddPartitionsToTxn'] as const)(
   '%s does not start before an earlier Produce on its connection has completed',
   async (name) => {
