@@ -6,6 +6,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { blockedText, unresponsiveAfterMs } from '../problem-list.ts';
 import { IdleWorkers } from './idle-workers.ts';
 import { QueueCreator } from './queue-creator.ts';
+import { isMissingQueue } from './queue-leader.ts';
 import { ReplacementOrder } from './replacement-order.ts';
 import { SharedAdds } from './shared-adds.ts';
 import type { Worker } from './worker.ts';
@@ -13,7 +14,7 @@ import type { Worker } from './worker.ts';
 /** The AddJobs requests of one queue that are in flight. */
 interface PendingAdds {
   count: number;
-  /** When one of them last succeeded, or the first began. */
+  /** When one of them or a creation that they wait for last succeeded, or the first began. */
   succeededAt: Millis;
   /** The latest failed attempt since then. */
   failure: unknown;
@@ -42,7 +43,7 @@ export class QueueClient {
     this.replacements = new ReplacementOrder(cluster.world);
     this.admin = admin;
     this.adds = new SharedAdds(this);
-    this.creator = new QueueCreator(cluster, admin);
+    this.creator = new QueueCreator(cluster, admin, () => this.#onQueuesCreated());
     this.idle = new IdleWorkers(cluster);
     // An ID must not start with a hyphen, so that it can be passed as a command-line argument.
     this.#idPrefix = randomUuid(cluster.world.random).replace(/[-_]/g, '0').slice(0, 16);
@@ -97,5 +98,11 @@ export class QueueClient {
   async [Symbol.asyncDispose](): Promise<void> {
     const { world, closingSince = 0 } = this.cluster;
     await untilStalled(world, Promise.allSettled(this.#adding), () => Math.max(closingSince, this.#progressAt));
+  }
+
+  /** Queues are created in batches, so each batch is progress for all calls that wait for a new queue. */
+  #onQueuesCreated(): void {
+    const now = this.cluster.world.clock.monotonic();
+    for (const pending of this.#pending.values()) if (isMissingQueue(pending.failure)) pending.succeededAt = now;
   }
 }

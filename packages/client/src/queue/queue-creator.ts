@@ -33,13 +33,16 @@ interface Creation {
 export class QueueCreator {
   readonly #cluster: Cluster;
   readonly #admin: Admin;
+  readonly #onCreated: () => void;
   readonly #sender: BatchSender<Creation>;
   /** The creations that are queued or in flight, by name. */
   readonly #pending = new Map<string, Promise<void>>();
 
-  constructor(cluster: Cluster, admin: Admin) {
+  /** `onCreated` is called after each request that has created a queue. */
+  constructor(cluster: Cluster, admin: Admin, onCreated: () => void) {
     this.#cluster = cluster;
     this.#admin = admin;
+    this.#onCreated = onCreated;
     const { world } = cluster;
     this.#sender = new BatchSender({ world, maxItems: maxQueuesPerRequest, send: (batch) => this.#send(batch) });
   }
@@ -79,7 +82,8 @@ export class QueueCreator {
       .filter(({ name }) => !existing.has(name))
       .map(({ name, replicationFactor }) => [name, { partitions: 1, replicationFactor, config: topicConfig }] as const);
     if (topics.length === 0) return new Map();
-    const { failures } = await settle(this.#admin.createTopics(Object.fromEntries(topics)));
+    const { results, failures } = await settle(this.#admin.createTopics(Object.fromEntries(topics)));
+    if (Object.keys(results).length > 0) this.#onCreated();
     return new Map(Object.entries(failures));
   }
 }

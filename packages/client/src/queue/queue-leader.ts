@@ -8,7 +8,7 @@ import type { CallOptions } from '../call-options.ts';
 import type { Cluster, RequestOnceOptions, RequestOptions } from '../cluster/cluster.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
-import { brokerError, hasCode, isRetriableError } from '../kafka-error.ts';
+import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { explainUnsupported, listQueues, type QueueCreator } from './queue-creator.ts';
 
 interface QueueLeaderHost {
@@ -73,10 +73,11 @@ export class QueueLeader {
         return await within(this.cluster.world, deadline.remainingMs, sent);
       } catch (error) {
         if (!isRetriableError(error) || (isMissingQueue(error) && !create)) throw error;
-        deadline.recordFailure(error);
+        const failure = isMissingQueue(error) ? this.#stillCreating() : error;
+        deadline.recordFailure(failure);
         // Uploading a request that keeps being rejected is not progress.
         onUploadProgress = undefined;
-        options.onRetry?.(error);
+        options.onRetry?.(failure);
         if (isMissingQueue(error) && !hasCreated) {
           hasCreated = await deadline.until(this.#tryCreate(deadline.remainingMs));
           if (hasCreated) continue;
@@ -101,6 +102,11 @@ export class QueueLeader {
     if (!(await listQueues(cluster, options)).includes(name) || topicId === undefined) return;
     await deleteTopicById(cluster, { name, topicId }, options);
     cluster.invalidate(routeTo.leader(name, 0));
+  }
+
+  /** Replaces the usual error for a missing topic, whose advice is about names and permissions. */
+  #stillCreating(): KafkaError {
+    return new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `Queue ${this.name} is still being created`);
   }
 
   async #tryCreate(timeoutMs: number): Promise<boolean> {

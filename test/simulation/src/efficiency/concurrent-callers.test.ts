@@ -1,6 +1,6 @@
 /** Tests that independent operations on one connection do not wait for each other, and still keep their order. */
 import { routeTo, type Queue, type RequestEvent } from '@tidelog/client';
-import { Chunks, must, type Millis } from '@tidelog/base';
+import { Chunks, must, silentLogger, type Millis } from '@tidelog/base';
 import {
   AddPartitionsToTxn,
   AlterQueue,
@@ -310,4 +310,40 @@ test('a worker is unhealthy if its queue stays unknown after its creation', asyn
   const worker = kafka.queue('lost').work(() => undefined);
   await cluster.run(() => cluster.sleep(15_000));
   expect(worker.health().problems).toEqual([expect.stringContaining('was created, but its leader is not known yet')]);
+});
+
+test('a worker reports no error if stale metadata makes it wait for a second creation', async () => {
+  const { cluster, kafka } = await start();
+  const createTopics = kafka.admin.createTopics.bind(kafka.admin);
+  kafka.admin.createTopics = () => {
+    kafka.admin.createTopics = (topics) => cluster.sleep(15_000).then(() => createTopics(topics));
+    return Promise.resolve({});
+  };
+  const errors: unknown[] = [];
+  const worker = kafka.queue('slow').work(() => undefined, { onError: (error) => void errors.push(error) });
+  await cluster.run(() => worker.ready());
+  expect(errors).toEqual([]);
+});
+
+/** Adds a job to each of several new queues, one second apart, and returns the client's warnings. */
+async function warningsOfAdds({ queues, creationMs }: Record<'queues' | 'creationMs', number>): Promise<unknown[]> {
+  const { cluster } = await start();
+  const warnings: unknown[] = [];
+  const warn = (_: unknown, message?: string): void => void warnings.push(message);
+  const kafka = cluster.client('creator', { logger: { ...silentLogger, warn } });
+  const createTopics = kafka.admin.createTopics.bind(kafka.admin);
+  kafka.admin.createTopics = (topics) => cluster.sleep(creationMs).then(() => createTopics(topics));
+  const add = (index: number) => cluster.sleep(1000 * index).then(() => kafka.queue(`q${index}`).add('job'));
+  await cluster.run(() => Promise.all(range(queues).map(add)));
+  return warnings;
+}
+
+test('a call of add is not reported as blocked while the queues before its own are being created', async () => {
+  expect(await warningsOfAdds({ queues: 2, creationMs: 8000 })).toEqual([]);
+});
+
+test('a call of add whose queue creation stalls blames neither the name nor the permissions', async () => {
+  expect(await warningsOfAdds({ queues: 1, creationMs: 15_000 })).toEqual([
+    'Adding jobs to queue q0 has been blocked for more than 10 s: Queue q0 is still being created',
+  ]);
 });
