@@ -104,9 +104,13 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => 
   if (receiptOffset === undefined) checkNotForgotten(queue.core.addReceipts, request, deps.world.clock.wall());
   const admission = receiptOffset === undefined ? admitJobs(queue, jobs, request) : undefined;
   let rejected = admission?.rejected ?? [];
-  // A full queue must not grow by receipts. A caller that retries its job in another request does need this one's.
-  if (admission?.admitted.size === 0 && request.isShared && !rejected.some(({ errorCode }) => isRetriable(errorCode)))
-    return { duplicates: [], rejected };
+  // Receipts must not fill a full queue or disk further. Only a job that is retried in another request needs one.
+  if (admission?.admitted.size === 0 && request.isShared) {
+    const retriable = rejected.filter(({ errorCode }) => isRetriable(errorCode));
+    if (retriable.length === 0) return { duplicates: [], rejected };
+    // The client retries the whole request.
+    if (retriable.length === rejected.length) return { ...retriable[0], duplicates: [] };
+  }
   let duplicates = admission === undefined ? [] : addJobs(queue, admission, request);
   const counts = deps.replicas.topicMetrics.of(name);
   counts.messagesIn += (admission?.admitted.size ?? jobs.length) - duplicates.length;

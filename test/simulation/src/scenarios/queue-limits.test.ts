@@ -85,6 +85,28 @@ test('a queue whose reserve exceeds log.min.free.space frees the space of cancel
   });
 });
 
+test('concurrent calls of add write nothing to a full disk, and succeed once it has space', async () => {
+  const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
+  await run((kafka) => kafka.queue('jobs').setUp());
+  const { disk } = must(cluster.nodes[0]?.dataVolumes[0]);
+  disk.capacityBytes = disk.usedBytes() + 190_000;
+  await cluster.runUntil(() => false, 5000);
+  const replica = must(cluster.nodes[0]?.node?.broker?.broker.replicas.get('jobs', 0));
+  await run(async (kafka, application) => {
+    const queue = kafka.queue('jobs');
+    const { logEndOffset } = replica;
+    const adding = [];
+    for (let round = 0; round < 20; round++) {
+      adding.push(queue.add('one'), queue.add('another'));
+      await application.sleep(100);
+    }
+    expect(replica.logEndOffset).toBe(logEndOffset);
+    disk.capacityBytes += 10_000_000;
+    await Promise.all(adding);
+    expect(await queue.describe()).toMatchObject({ waiting: adding.length });
+  });
+});
+
 test('a worker is unhealthy while a full disk keeps its due jobs from starting', async () => {
   const { cluster, run } = await start(1, { 'log.min.free.space': '400000' });
   await run((kafka) => kafka.queue('jobs').add('due'));
