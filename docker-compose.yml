@@ -41,8 +41,8 @@ x-settings: &settings
   KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 2
   KAFKA_SCHEMA_REGISTRY_LISTENERS: http://0.0.0.0:8081
-  # Also export the metric names that the dashboards of common Kafka exporters use.
-  KAFKA_PROMETHEUS_NAMES: kafka,kafka-exporter,kminion,kafka-lag-exporter
+  # Also export the metric names that the dashboards of kafka_exporter use.
+  KAFKA_PROMETHEUS_NAMES: kafka,kafka-exporter
 
 services:
   broker-1:

@@ -181,16 +181,13 @@ async function startRegistry(
 }
 
 function exposeCluster(parts: NodeParts, running: RunningBroker | undefined): void {
-  const { world, metrics, config, loader, raft, realClusterId: clusterId } = parts;
+  const { metrics, config, loader, raft } = parts;
   const { nodeId, settings, interBrokerListenerName: listenerName } = config;
   const cluster = new ClusterMetrics(metrics, {
-    world,
-    nodeId,
     listenerName,
-    tables: new TableCollector({ clusterId, nodeId }, settings.current['prometheus.names']),
+    tables: new TableCollector(settings.current['prometheus.names']),
     image: () => loader.image,
     isActiveController: () => raft.state().leaderId === nodeId,
-    settings,
   });
   if (running !== undefined) cluster.addBroker(metrics, running.broker);
   exposeMetadata(metrics, loader);

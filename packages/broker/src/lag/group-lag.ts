@@ -34,15 +34,10 @@ export interface GroupLag {
   readonly state: string;
   /** The generation of a classic group, or the epoch of a consumer group. Every rebalance increases it. */
   readonly epoch: number;
-  readonly protocolType: string;
-  /** The group's protocol name, which for consumers is the assignor. */
-  readonly protocol: string;
   readonly members: readonly AssignedMember[];
   readonly partitions: readonly PartitionLag[];
   /** The assigned partitions without a committed offset, if their high watermark `end` is known and above 0. */
   readonly uncommitted: readonly (AssignedPartition & { readonly end: number })[];
-  /** The number of offset commits since this broker became the coordinator, including those replayed on load. */
-  readonly commits: number;
 }
 
 export interface GroupLagsDeps extends TimeLagsDeps {
@@ -171,11 +166,10 @@ export class GroupLags {
     return {
       groupId,
       state: group?.state ?? 'Empty',
-      ...(group === undefined ? { epoch: 0, protocolType: '', protocol: '' } : core.typeOf(group).summarize(group)),
+      epoch: group === undefined ? 0 : core.typeOf(group).summarize(group).epoch,
       members,
       partitions,
       uncommitted: uncommitted.filter(({ end }) => end > 0),
-      commits: core.offsets.commitsOf(groupId),
     };
   }
 }

@@ -8,11 +8,11 @@ interface Item {
 
 const tables: readonly MetricTable<Item>[] = [
   { set: 'tidelog', labels: ({ name }) => ({ name }), metrics: { size_bytes: ['Size.', ({ size }) => size] } },
-  { set: 'kminion', labels: (_item, { clusterId }) => ({ clusterId }), metrics: { items_total: ['Items.', () => 1] } },
+  { set: 'kafka-exporter', labels: ({ name }) => ({ item: name }), metrics: { items_total: ['Items.', () => 1] } },
 ];
 
 function collect(sets: readonly string[], items: readonly Item[]): unknown[] {
-  return Array.from(new TableCollector({ clusterId: 'c', nodeId: 1 }, sets).collect(tables, items), (step) => {
+  return Array.from(new TableCollector(sets).collect(tables, items), (step) => {
     return step === undefined || step instanceof Promise ? step : [step.name, step.type, [...step.samples]];
   });
 }
@@ -26,8 +26,8 @@ test('an item without a value has no series', () => {
 });
 
 test("the metrics of an enabled naming convention are exported in addition to Tidelog's own", () => {
-  expect(collect(['kminion'], [{ name: 'a', size: 5 }])).toEqual([
+  expect(collect(['kafka-exporter'], [{ name: 'a', size: 5 }])).toEqual([
     ['size_bytes', 'gauge', [{ labels: { name: 'a' }, value: 5 }]],
-    ['items_total', 'counter', [{ labels: { clusterId: 'c' }, value: 1 }]],
+    ['items_total', 'counter', [{ labels: { item: 'a' }, value: 1 }]],
   ]);
 });

@@ -10,9 +10,6 @@ import type { MetricTable } from './metric-tables.ts';
 export const byPartition = ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {
   return { topic, partition: String(partition) };
 };
-const topicAndId = ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {
-  return { topic_name: topic, partition_id: String(partition) };
-};
 
 const highWatermark = (replica: Replica): number => replica.highWatermark;
 const logStartOffset = (replica: Replica): number => replica.logStartOffset;
@@ -82,52 +79,6 @@ export const leaderTables: readonly MetricTable<Replica>[] = [
     metrics: {
       kafka_topic_partition_current_offset: ['High watermark of the partition.', highWatermark],
       kafka_topic_partition_oldest_offset: ['Log start offset of the partition.', logStartOffset],
-    },
-  },
-  {
-    set: 'kminion',
-    labels: topicAndId,
-    metrics: {
-      kminion_kafka_topic_partition_high_water_mark: ['High watermark of the partition.', highWatermark],
-      kminion_kafka_topic_partition_low_water_mark: ['Log start offset of the partition.', logStartOffset],
-    },
-  },
-  {
-    set: 'kafka-lag-exporter',
-    labels: ({ topic, partition }, { clusterId }) => ({ cluster_name: clusterId, topic, partition: String(partition) }),
-    metrics: {
-      kafka_partition_latest_offset: ['High watermark of the partition.', highWatermark],
-      kafka_partition_earliest_offset: ['Log start offset of the partition.', logStartOffset],
-    },
-  },
-];
-
-/** A topic's totals on this broker. Summing them across brokers gives the totals for the cluster. */
-export interface LocalTopic {
-  readonly topic: string;
-  size: number;
-  /** The watermark sums include only the partitions that this broker leads. */
-  lowWatermarks: number;
-  highWatermarks: number;
-}
-
-export const localTopicTables: readonly MetricTable<LocalTopic>[] = [
-  {
-    set: 'kminion',
-    labels: ({ topic }) => ({ topic_name: topic }),
-    metrics: {
-      kminion_kafka_topic_log_dir_size_total_bytes: [
-        "Size of the topic's replicas on this broker in bytes.",
-        ({ size }) => size,
-      ],
-      kminion_kafka_topic_high_water_mark_sum: [
-        "Sum of the high watermarks of the topic's partitions that this broker leads.",
-        (topic) => topic.highWatermarks,
-      ],
-      kminion_kafka_topic_low_water_mark_sum: [
-        "Sum of the log start offsets of the topic's partitions that this broker leads.",
-        (topic) => topic.lowWatermarks,
-      ],
     },
   },
 ];

@@ -70,7 +70,7 @@ async function read(group: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  const names = 'kafka,kafka-exporter,kminion,kafka-lag-exporter';
+  const names = 'kafka,kafka-exporter';
   const settings = { 'broker.rack': 'here', 'min.insync.replicas': 2, 'prometheus.names': names, 'num.partitions': 3 };
   const tiered = { 'remote.storage.url': pathToFileURL(bucket.path).href };
   cluster = await startCluster({ brokers: 3, settings: { ...settings, ...tiered } });
@@ -95,11 +95,9 @@ function withValues(query: string): string {
     __rate_interval: '15s',
     kubernetes_namespace: 'kafka',
     cluster: 'tide',
-    namespace: 'kafka',
     strimzi_cluster_name: 'tide',
     kafka_broker: '.*',
     kraft_node: '.*',
-    cluster_name: 'conformance-cluster-01w',
     instance: '.*',
   };
   const filled = query.replaceAll(/\$(\w+)/g, (_, name: string) => values[name] ?? '.*');

@@ -44,8 +44,6 @@ export type TypeOf = (group: Group) => GroupType;
 
 export interface GroupSummary {
   readonly protocolType: string;
-  /** The selected protocol of a classic group, and otherwise the server-side assignor. */
-  readonly protocol: string;
   /** The generation of a classic group, and otherwise the group epoch. */
   readonly epoch: number;
 }

@@ -34,7 +34,6 @@ export function classicGroupType(
     offsetRules: classicOffsetRules(rebalance),
     summarize: (group) => ({
       protocolType: group.protocolType ?? '',
-      protocol: group.protocolName ?? '',
       epoch: group.generationId,
     }),
     members: (group) =>

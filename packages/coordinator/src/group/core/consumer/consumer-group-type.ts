@@ -29,7 +29,6 @@ export function consumerGroupType(
     offsetRules: consumerOffsetRules,
     summarize: (group) => ({
       protocolType: 'consumer',
-      protocol: groups.epochs.assignorOf(group),
       epoch: group.groupEpoch,
     }),
     members: (group) =>

@@ -41,8 +41,6 @@ export class OffsetStore {
   size = 0;
   /** The estimated memory of the committed offsets. */
   committedBytes = 0;
-  /** The number of offset commits per group, for monitoring. */
-  readonly #commits = new Map<string, number>();
   /** Caches the last group lookup, because consecutive records usually belong to the same group. */
   #recent: { groupId: string; topics: Topics } | undefined;
 
@@ -87,11 +85,6 @@ export class OffsetStore {
   hasAny(groupId: string): boolean {
     for (const partitions of this.#groups.get(groupId)?.values() ?? []) if (partitions.size > 0) return true;
     return false;
-  }
-
-  /** Returns the number of offsets that the group has committed, including commits replayed from the log. */
-  commitsOf(groupId: string): number {
-    return this.#commits.get(groupId) ?? 0;
   }
 
   groups(): Iterable<[string, GroupOffsets]> {
@@ -147,7 +140,6 @@ export class OffsetStore {
     if (topics.size > 0) return;
     this.#timeline.delete(this.#groups, groupId);
     this.#timeline.onRevert(() => (this.#recent = undefined));
-    this.#commits.delete(groupId);
     this.#recent = undefined;
   }
 
@@ -165,10 +157,7 @@ export class OffsetStore {
     const before = partitions.get(partition);
     const wasEmpty = partitions.size === 0;
     if (value === null) this.#timeline.delete(partitions, partition);
-    else {
-      this.#timeline.set(partitions, partition, value);
-      this.#commits.set(groupId, this.commitsOf(groupId) + 1);
-    }
+    else this.#timeline.set(partitions, partition, value);
     const change = (value === null ? 0 : 1) - (before === undefined ? 0 : 1);
     if (change !== 0) this.#timeline.assign(this, 'size', this.size + change);
     const topicChange = Number(wasEmpty) - Number(partitions.size === 0);

@@ -12,7 +12,6 @@ import { ShareHeartbeat } from './share-heartbeat.ts';
 import type { ShareInput } from './share-inputs.ts';
 import type { ShareRecord } from './share-records.ts';
 import { countPartitions, sharePartitionBytes, ShareStateChanges } from './share-state-changes.ts';
-import { simpleAssignorName } from './simple-assignor.ts';
 
 /** A share group has no committed offsets. */
 const noOffsets: OffsetRules<ShareGroup> = {
@@ -55,7 +54,7 @@ export class ShareGroupType implements GroupType<ShareGroup> {
   }
 
   summarize(group: ShareGroup): GroupSummary {
-    return { protocolType: 'share', protocol: simpleAssignorName, epoch: group.groupEpoch };
+    return { protocolType: 'share', epoch: group.groupEpoch };
   }
 
   members(group: ShareGroup): MemberSummary[] {
