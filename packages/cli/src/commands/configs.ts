@@ -15,7 +15,7 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../support/common-options.ts';
-import { confirm, isInteractive } from '../support/confirmation.ts';
+import { confirmWarnings } from '../support/confirmation.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { warnAboutIneffective } from '../support/ineffective-configs.ts';
 import { printDone, printFailures, printJson, printTable } from '../support/output.ts';
@@ -212,14 +212,12 @@ async function alter(kafka: Kafka, flags: AlterFlags): Promise<void> {
 const alterOptions = { viaAnyBroker: true, ...noRetry };
 
 /** Warns if the change can delete existing records. On a terminal, it then throws unless the user confirms. */
-async function confirmLoss(kafka: Kafka, change: ConfigChange, { yes }: AlterFlags): Promise<void> {
+async function confirmLoss(kafka: Kafka, change: ConfigChange, flags: AlterFlags): Promise<void> {
   const warnings = await readLossWarnings(kafka, change, { visibility: allVisible, bytesText });
   if (warnings.length === 0) return;
   // A change that the cluster rejects deletes nothing.
   await kafka.admin.alterConfig(change.resource, change.configs, { ...alterOptions, validateOnly: true });
-  for (const warning of warnings) console.error(`warning: ${warning}`);
-  if (yes === true || !isInteractive()) return;
-  if (!(await confirm('Apply the change?'))) throw new Error('canceled: the configuration is unchanged');
+  await confirmWarnings(warnings, flags);
 }
 
 /**

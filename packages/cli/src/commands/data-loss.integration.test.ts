@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { translateKafkaTool } from '../kafka-tools.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
 import { addConfigs } from './configs.ts';
+import { addQueues } from './queues.ts';
 
 const dayMs = 86_400_000;
 const patiently = { timeout: 60_000 };
@@ -43,7 +44,8 @@ async function run(line: string, response?: string): Promise<string> {
   using _log = vi.spyOn(console, 'log').mockImplementation((text: string) => void lines.push(text));
   using _error = vi.spyOn(console, 'error').mockImplementation((text: string) => void lines.push(text));
   const args = translateKafkaTool([...line.split(' '), '--bootstrap-server', cluster.bootstrap]);
-  await runCommand(addConfigs, ...args).catch((error: unknown) => lines.push(errorMessage(error)));
+  const addCommand = line.startsWith('queues') ? addQueues : addConfigs;
+  await runCommand(addCommand, ...args).catch((error: unknown) => lines.push(errorMessage(error)));
   // A notice about a slow request depends on the machine's load.
   return lines.filter((text) => !/^\W*(Still )?waiting/i.test(text)).join('\n');
 }
@@ -105,4 +107,25 @@ test("a broker's default and a removed override warn about the topics that they 
   const defaultOf2 = async () => (await kafka.admin.describeConfig({ broker: 2 }))['log.retention.ms']?.value;
   await expect.poll(defaultOf2, patiently).toBe(String(3 * dayMs));
   expect(await reset()).toContain(threeOfFour('overriding'));
+});
+
+test.each([
+  ['declined', '', 'n\n', { prompts: true, bounds: {}, completed: 3 }],
+  ['accepted', '', 'y\n', { prompts: true, bounds: { count: 1 }, completed: 1 }],
+  ['forced', ' --yes', 'n\n', { prompts: false, bounds: { count: 1 }, completed: 1 }],
+  ['scripted', '', undefined, { prompts: false, bounds: { count: 1 }, completed: 1 }],
+])('queues retain warns before it deletes jobs: %s', async (name, flag, response, expected) => {
+  const queue = kafka.queue(name);
+  await queue.setRetention('completed', {});
+  for (const value of ['a', 'b', 'c']) await queue.add(value);
+  await using _ = queue.work(() => undefined);
+  const completed = async () => (await queue.describe())?.completed;
+  await expect.poll(completed, patiently).toBe(3);
+  const command = `queues retain ${name} --state completed`;
+  expect(await run(`${command} --all`, 'n\n')).toBe(`Changed the retention of completed jobs in queue ${name}.`);
+  const output = await run(`${command} --count 1${flag}`, response);
+  expect(output).toContain('warning: A limit of 1 deletes 2 of the 3 completed jobs.');
+  expect(output.includes('[y/N]')).toBe(expected.prompts);
+  expect((await queue.describe())?.retention.completed).toEqual(expected.bounds);
+  await expect.poll(completed, patiently).toBe(expected.completed);
 });

@@ -2,10 +2,12 @@
 import type { JobRetention, JobState, Kafka, Queue, QueueLimits, StoredJob } from '@tidelog/client';
 import { counted, Scheduler } from '@tidelog/base';
 import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
+import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import type { QueueSummary } from '@tidelog/operations/views';
 import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { confirmWarnings } from '../support/confirmation.ts';
 import { parseDate } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
@@ -34,6 +36,7 @@ interface Flags extends CommonFlags, QueueLimits, JobRetention {
   readonly contains?: string;
   readonly filter?: string;
   readonly dryRun?: boolean;
+  readonly yes?: boolean;
 }
 
 /** Resolves with a confirmation, unless it has printed its own result. `id` is the second argument. */
@@ -115,7 +118,8 @@ function addQueueCommands(add: AddCommand): void {
     .addOption(stateOption(finishedJobStates).makeOptionMandatory())
     .option('--count <n>', 'the most jobs to keep, or 0 for none', (text) => (text === '0' ? 0 : positiveNumber(text)))
     .option('--age-ms <ms>', 'how long a finished job stays', positiveDuration)
-    .addOption(new Option('--all', 'keep all jobs').conflicts(['count', 'ageMs']));
+    .addOption(new Option('--all', 'keep all jobs').conflicts(['count', 'ageMs']))
+    .option('-y, --yes', 'do not prompt if the change can delete existing jobs');
   withJobOptions(add('schedule emails ping --every-ms 60000', 'create or replace a schedule', schedule))
     .argument('<id>', 'schedule ID')
     .option('--cron <expression>', 'a cron expression, such as "0 9 * * MON"')
@@ -293,9 +297,13 @@ const limit: Action = async (queue, { concurrency, rate, none }) => {
   return `Changed the limits of queue ${queue.name}.`;
 };
 
-const retain: Action = async (queue, { state, count, ageMs, all }) => {
+const retain: Action = async (queue, flags) => {
+  const { count, ageMs, all } = flags;
+  const state = flags.state as 'completed' | 'dead';
   if ((count ?? ageMs ?? all) === undefined) throw new Error('specify --count, --age-ms or --all');
-  await queue.setRetention(state as 'completed' | 'dead', { count, ageMs });
+  const status = await queue.describe();
+  if (status !== undefined) await confirmWarnings(jobLossWarnings(status, state, { count, ageMs }), flags);
+  await queue.setRetention(state, { count, ageMs });
   return `Changed the retention of ${state} jobs in queue ${queue.name}.`;
 };
 

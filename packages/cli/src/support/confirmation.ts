@@ -14,3 +14,11 @@ export async function confirm(prompt: string): Promise<boolean> {
     lines.close();
   }
 }
+
+/** Prints the warnings about a change that can delete data. On a terminal, it then throws unless the user confirms. */
+export async function confirmWarnings(warnings: readonly string[], { yes }: { readonly yes?: boolean }): Promise<void> {
+  if (warnings.length === 0) return;
+  for (const warning of warnings) console.error(`warning: ${warning}`);
+  if (yes === true || !isInteractive()) return;
+  if (!(await confirm('Apply the change?'))) throw new Error('canceled: the configuration is unchanged');
+}

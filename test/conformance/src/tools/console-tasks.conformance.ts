@@ -136,6 +136,27 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await expect.poll(retention, patiently).toBe(String(3 * dayMs));
   });
 
+  test("a queue's retention needs a confirmation if it can delete jobs", async () => {
+    const queue = kafka.queue('reports');
+    await queue.setRetention('completed', {});
+    for (const value of ['a', 'b', 'c']) await queue.add(value);
+    await using _ = queue.work(() => undefined);
+    const completed = async () => (await queue.describe())?.completed;
+    await expect.poll(completed, patiently).toBe(3);
+    await allow('alice', 'reports', 'READ', 'ALTER_CONFIGS');
+    await open(alice, 'queues/reports/completed');
+    await button(alice, 'Retention').click();
+    await alice.getByLabel('Jobs to keep').fill('1');
+    await alice.keyboard.press('Enter');
+    await alice.getByText('A limit of 1 deletes 2 of the 3 completed jobs.').waitFor();
+    await checkLayout(alice);
+    await button(alice, 'Cancel').click();
+    expect((await queue.describe())?.retention.completed).toEqual({});
+    await button(alice, 'Save retention').click();
+    await button(alice, 'Save and delete jobs').click();
+    await expect.poll(completed, patiently).toBe(1);
+  });
+
   test("a broker's default retention needs a confirmation too", async () => {
     await kafka.producer().send('inheriting', { value: 'x' });
     await allow('alice', 'inheriting', 'DESCRIBE');

@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { fetchJson, type ApiRequest } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { Command } from './command.tsx';
+import { ConfirmLoss, type Loss } from './confirm-loss.tsx';
 import { Modal } from './modal.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
@@ -12,6 +13,8 @@ export interface Change extends Pick<ApiRequest, 'body'> {
   readonly path: string;
   /** The equivalent `tidelog` command. */
   readonly command?: string | undefined;
+  /** If it has warnings, the change needs a second confirmation. */
+  readonly loss?: Loss;
 }
 
 /** Returns the text of a form field, or an empty string. */
@@ -49,6 +52,7 @@ export function ActionDialog(props: ActionDialogProps): JSX.Element {
 
 function ActionForm({ submitLabel, kind, change, children, close }: ActionDialogProps & { close: () => void }) {
   const [values, setValues] = useState(() => new FormData());
+  const [unconfirmed, setUnconfirmed] = useState<Change>();
   const form = useRef<HTMLFormElement>(null);
   // Read the form after every render, because one field can add or remove others.
   const read = (): void => {
@@ -64,7 +68,15 @@ function ActionForm({ submitLabel, kind, change, children, close }: ActionDialog
   const current = change(field);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    if (current !== undefined) action.run(current);
+    if (current === undefined) return;
+    const warnings = current.loss?.warnings ?? [];
+    if (warnings.length > 0) setUnconfirmed(current);
+    else action.run(current);
+  };
+  const dismiss = (): void => setUnconfirmed(undefined);
+  const confirm = (confirmed: Change): void => {
+    dismiss();
+    action.run(confirmed);
   };
   const cancel = (
     <button type="button" onClick={close}>
@@ -87,6 +99,9 @@ function ActionForm({ submitLabel, kind, change, children, close }: ActionDialog
         {kind !== 'danger' && cancel}
       </div>
       {current?.command !== undefined && <Command text={current.command} />}
+      {unconfirmed?.loss !== undefined && (
+        <ConfirmLoss {...unconfirmed.loss} onConfirm={() => confirm(unconfirmed)} onCancel={dismiss} />
+      )}
     </form>
   );
 }

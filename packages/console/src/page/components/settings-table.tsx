@@ -8,8 +8,8 @@ import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Command, CommandFooter } from './command.tsx';
+import { ConfirmLoss } from './confirm-loss.tsx';
 import { Loaded } from './loaded.tsx';
-import { Modal } from './modal.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
 interface SettingsProps {
@@ -145,7 +145,8 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
     event.preventDefault();
     if (typed.value !== undefined) preview.run({ [name]: typed.value });
   };
-  const confirm = (changes: ConfigChanges): void => {
+  const confirm = (): void => {
+    const { changes = {} } = preview.outcome ?? {};
     preview.reset();
     change.run(changes);
   };
@@ -168,7 +169,13 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
       </div>
       {!isSensitive && typed.meaning !== '' && <p role="status">{typed.meaning}</p>}
       {problem !== undefined && <ProblemNote problem={problem} />}
-      <ConfirmLoss name={name} preview={preview.outcome} onConfirm={confirm} onCancel={preview.reset} />
+      <ConfirmLoss
+        name={name}
+        items="records"
+        warnings={preview.outcome?.warnings ?? []}
+        onConfirm={confirm}
+        onCancel={preview.reset}
+      />
       <Command
         text={`configs alter ${option} --add-config ${shellWord(`${name}=${text.includes(',') ? `[${text}]` : text}`)}`}
       />
@@ -205,37 +212,5 @@ function ValueField({
       spellcheck={false}
       onInput={({ currentTarget }) => onChange(currentTarget.value)}
     />
-  );
-}
-
-interface ConfirmLossProps {
-  readonly name: string;
-  readonly preview: (ConfigPreview & { readonly changes: ConfigChanges }) | undefined;
-  readonly onConfirm: (changes: ConfigChanges) => void;
-  readonly onCancel: () => void;
-}
-
-function ConfirmLoss({ name, preview, onConfirm, onCancel }: ConfirmLossProps): JSX.Element {
-  const { warnings = [], changes = {} } = preview ?? {};
-  return (
-    <Modal title={`Changing ${name} can delete records`} isOpen={warnings.length > 0} onClose={onCancel}>
-      <div class="stack">
-        {warnings.map((warning) => (
-          <p key={warning} class="note">
-            {warning}
-          </p>
-        ))}
-        <p>Reverting the setting does not restore deleted records.</p>
-        {/* The dialog focuses its first control, which must not be the destructive one. */}
-        <div class="fields">
-          <button type="button" onClick={onCancel}>
-            Cancel
-          </button>
-          <button type="button" class="danger solid" onClick={() => onConfirm(changes)}>
-            Save and delete records
-          </button>
-        </div>
-      </div>
-    </Modal>
   );
 }

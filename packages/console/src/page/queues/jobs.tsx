@@ -1,4 +1,5 @@
 /** The jobs of a queue in one state or with one ID, and the buttons that change them. */
+import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import type { QueueStatus } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { JobView } from '../../api/queues.ts';
@@ -61,7 +62,7 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
             {(close) => <RetryForm queue={queue} filter={filter} close={close} />}
           </ModalButton>
         )}
-        {isFinished && <Retention key={state} queue={queue} state={state} bounds={status.retention[state]} />}
+        {isFinished && <Retention key={state} queue={queue} state={state} status={status} />}
         {/* A purge ignores the filter, so it is not offered next to a filtered list. */}
         {state !== 'active' && count > 0 && !isSearch && <Purge queue={queue} state={state} count={count} />}
         {id === '' && <JobFilters route={route} filter={filter} />}
@@ -130,15 +131,18 @@ export function PageLinks({ route, next }: { route: Route; next: string | undefi
   );
 }
 
-interface RetentionProps extends Pick<JobsProps, 'queue' | 'state'> {
-  readonly bounds: QueueStatus['retention']['dead'];
+interface RetentionProps extends Pick<JobsProps, 'queue' | 'status'> {
+  readonly state: keyof QueueStatus['retention'];
 }
 
-function Retention({ queue, state, bounds }: RetentionProps): JSX.Element {
+function Retention({ queue, state, status }: RetentionProps): JSX.Element {
+  const bounds = status.retention[state];
   const retain = (field: Fields): Change => {
     const [count, ageMs] = [field('count'), field('ageMs')].map((text) => (text === '' ? undefined : Number(text)));
     const flags = [field('count') && `--count ${count}`, field('ageMs') && `--age-ms ${ageMs}`].join(' ').trim();
-    return changeOf(queue, 'retain', { state, count, ageMs }, ['retain', '--state', state, flags || '--all']);
+    const change = changeOf(queue, 'retain', { state, count, ageMs }, ['retain', '--state', state, flags || '--all']);
+    const warnings = jobLossWarnings(status, state, { count, ageMs });
+    return { ...change, loss: { name: 'the retention', items: 'jobs', warnings } };
   };
   return (
     <ActionDialog kind="plain" label="Retention" submitLabel="Save retention" change={retain}>
