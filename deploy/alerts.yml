@@ -293,13 +293,13 @@ groups:
       - alert: TidelogConsumersStalled
         expr: >-
           group by (kafka_cluster) (
-            cluster:tidelog_findings{job="tidelog",cause=~"group-stalled|group-rebalancing|frequent-rebalances"} > 0
+            cluster:tidelog_findings{job="tidelog",cause=~"group-offset-unchanged|group-rebalancing|frequent-rebalances"} > 0
             or min_over_time(cluster:tidelog_findings{job="tidelog",cause=~"open-transaction|group-blocked"}[5m]) > 0
           )
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: Consumers are stuck, keep rebalancing or wait for an open transaction
+          summary: Consumers commit no progress, keep rebalancing or wait for an open transaction
           description: Run "tidelog doctor", which names the group and the member, or the transaction.
           causes: *causes
           runbook_url: docs/operate/troubleshooting.md#lagging-consumer-group

@@ -279,7 +279,11 @@ const clientSituations: readonly Situation[] = [
       await joinGroup(cluster);
     },
     expected: [
-      is('group-stalled', /billing has been at offset 2 of orders-0.* 3 records.* at 127.0.0.1/, /still a member/),
+      is(
+        'group-offset-unchanged',
+        /billing has not committed beyond offset 2 of orders-0.* 3 records.* at 127.0.0.1/,
+        /still a member/,
+      ),
     ],
   },
   {

@@ -562,7 +562,7 @@ test('a user sees only the findings about their groups, without the names of oth
   const findings = [
     finding('node-down', 'Broker 2 is down.'),
     finding('group-blocked', 'Group mine is blocked on secret-0.', { group: 'mine' }),
-    finding('group-stalled', 'Group secret is stalled.', { group: 'secret' }),
+    finding('group-offset-unchanged', 'Group secret is stalled.', { group: 'secret' }),
   ];
   const seen = (...allowed: string[]): string[] => {
     const authorize = (_: unknown, operation: string, { type, name }: { type: string; name: string }): boolean =>

@@ -21,7 +21,9 @@ test('a finding is logged when it appears and when it clears, and a note is not'
 
 test('a burst of findings is spread over several updates', () => {
   const { log, lines } = createLog();
-  const stalled = Array.from({ length: 15 }, (_, i) => finding('group-stalled', 'Stalled.', { group: `group-${i}` }));
+  const stalled = Array.from({ length: 15 }, (_, i) =>
+    finding('group-offset-unchanged', 'Stalled.', { group: `group-${i}` }),
+  );
   log.update(stalled);
   expect(lines).toHaveLength(10);
   log.update(stalled);

@@ -90,7 +90,7 @@ const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'group-blocked': { TidelogConsumersStalled: 15 },
   'group-rebalancing': { TidelogConsumersStalled: 10 },
   'frequent-rebalances': { TidelogConsumersStalled: 10 },
-  'group-stalled': { TidelogConsumersStalled: 10 },
+  'group-offset-unchanged': { TidelogConsumersStalled: 10 },
   'dead-letters-failing': { TidelogQueueStalled: 5 },
   'queue-without-workers': { TidelogQueueStalled: 10 },
   'queue-overdue': { TidelogQueueStalled: 5 },
@@ -134,7 +134,14 @@ const incidents: readonly Scenario[] = [
   {
     name: 'an isolated node makes no statement about the cluster',
     series: {
-      ...findings('c', ['no-quorum', 'node-unresponsive', 'commit-stalled', 'backup-lag', 'group-stalled', 'unknown']),
+      ...findings('c', [
+        'no-quorum',
+        'node-unresponsive',
+        'commit-stalled',
+        'backup-lag',
+        'group-offset-unchanged',
+        'unknown',
+      ]),
       [lagSeconds('c')]: '0x4 900x55',
       'kafka_server_replicamanager_partitionswithlatetransactionscount{instance="c"}': lasting,
       ...findings('a', ['node-unresponsive', 'network-partition', 'under-replicated']),

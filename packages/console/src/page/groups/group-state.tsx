@@ -6,7 +6,7 @@ import { toneOf } from '../overview/verdict.ts';
 
 const problems: Readonly<Record<string, string>> = {
   'group-blocked': 'blocked',
-  'group-stalled': 'stalled',
+  'group-offset-unchanged': 'offset unchanged',
   'group-slow': 'slow',
   'records-skipped': 'missed records',
   'group-rebalancing': 'rebalancing',

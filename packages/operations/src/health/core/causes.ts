@@ -247,10 +247,13 @@ export const causes = {
     advice: 'The log of its coordinator names the member and the reason of each rebalance.',
     isSensitive: true,
   },
-  'group-stalled': {
+  // Until its next commit, a working consumer looks like a stuck one, so this cause states only the observation.
+  'group-offset-unchanged': {
     severity: 'warning',
-    summary: 'A consumer group has lag but commits no progress',
-    advice: 'Check the log of that consumer. It is still a member, but its committed offset does not advance.',
+    summary: 'A consumer group has lag and has not committed progress recently',
+    advice:
+      'That consumer is still a member. Either it is stuck, or it commits less often than health.stall.ms. ' +
+      'Check its log, and raise that setting if the consumer is working.',
     isSensitive: true,
   },
   'group-slow': {

@@ -128,13 +128,15 @@ function lagFinding(report: GroupReport, stallMs: number, blockages: readonly Bl
   if (worst === undefined) return slowFinding(report) ?? uncommittedFinding(report, stallMs);
   const { partition, offset, stalledMs, member, lag } = worst;
   const owner = member === undefined ? 'No member is assigned to it' : `It is assigned to ${member}`;
-  const position = offset < 0 ? 'committed no offset' : `been at offset ${offset}`;
+  const position = offset < 0 ? 'committed no offset' : `not committed beyond offset ${offset}`;
   const stall = `Group ${group} has ${position} of ${partition} for ${duration(stalledMs)}`;
   const problem = `${stall}, with a lag of ${counted(lag, 'record')}. ${owner}.`;
   const about = { group, withoutLag: `${stall}. ${owner}.` };
-  if (member !== undefined) return finding('group-stalled', problem, about);
+  if (member !== undefined) return finding('group-offset-unchanged', problem, about);
   const remedy = 'Subscribe a consumer to the topic if the group still needs it.';
-  return slowFinding(report) ?? { ...finding('group-stalled', problem, { ...about, remedy }), severity: 'info' };
+  return (
+    slowFinding(report) ?? { ...finding('group-offset-unchanged', problem, { ...about, remedy }), severity: 'info' }
+  );
 }
 
 /** This is only a note, because a consumer that is stuck at its first record looks like one that never commits. */

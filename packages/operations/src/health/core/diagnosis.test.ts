@@ -152,7 +152,7 @@ test('a replica that a reassignment is adding does not raise the minimum ISR siz
 });
 
 test('redaction removes the names of groups, and abridging counts the omitted findings', () => {
-  const stalled = finding('group-stalled', 'Group secret is stalled.', { group: 'secret' });
+  const stalled = finding('group-offset-unchanged', 'Group secret is stalled.', { group: 'secret' });
   expect(JSON.stringify(redacted(stalled))).not.toContain('secret');
   expect(abridged([stalled, stalled, stalled], 1).map(({ problem }) => problem)).toEqual([
     'Group secret is stalled.',
@@ -397,12 +397,25 @@ test('a single replica counts as low redundancy only in an internal topic', () =
 });
 
 test.each([
-  [false, 'group-stalled'],
+  [false, 'group-offset-unchanged'],
   [true, 'group-slow'],
 ])('a waiting partition with isMemberSlow=%s is reported as %s', (isMemberSlow, cause) => {
   const lagging = [{ partition: 'orders-0', offset: 5, lag: 9, stalledMs: 60_000, member: 'app', isMemberSlow }];
   const group = { groupId: 'billing', members: 1, rebalancingMs: 0, recentRebalances: 0, awaited: [], uncommitted: [] };
   expect(diagnoseNode(report(1, { groups: [{ ...group, lagging }] }))).toMatchObject([{ cause, group: 'billing' }]);
+});
+
+test('an unchanged offset is a warning that does not claim that the consumer has stopped', () => {
+  const lagging = [{ partition: 'orders-0', offset: 5, lag: 9, stalledMs: 45_000, member: 'app' }];
+  const group = { groupId: 'billing', members: 1, rebalancingMs: 0, recentRebalances: 0, awaited: [], uncommitted: [] };
+  expect(diagnoseNode(report(1, { groups: [{ ...group, lagging }] }))).toMatchObject([
+    {
+      cause: 'group-offset-unchanged',
+      severity: 'warning',
+      problem: expect.stringContaining('has not committed beyond offset 5 of orders-0 for 45'),
+      remedy: expect.stringContaining('Either it is stuck, or it commits less often than health.stall.ms'),
+    },
+  ]);
 });
 
 test.each([
