@@ -8,6 +8,7 @@ import { readBatchHeader, type BatchHeader, type ErrorCode, type Produce, type R
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
 import type { Replicas } from '../replication/replicas.ts';
 import type { TopicMetrics } from '../topic-metrics.ts';
+import type { KeyedQueues } from './keyed-queues.ts';
 import { PendingProduce, type PartitionResponse } from './pending-produce.ts';
 import type { Recompressor } from './recompressor.ts';
 import type { TopicAppender } from './topic-appender.ts';
@@ -25,6 +26,8 @@ export interface ProduceDeps {
   readonly decompressedUsage: PeakUsage;
   /** Limits the large compressed batches that are validated at once, because each holds its decompressed records. */
   readonly largeBatches: Semaphore;
+  /** The batches that wait for the scheduler's time budget, by principal. */
+  readonly budgetQueues: KeyedQueues;
   readonly recompressor: Recompressor;
   readonly verifier: TransactionVerifier;
 }

@@ -1,10 +1,10 @@
-import { Chunks, must, randomUuid, SeededRandom, type World } from '@tidelog/base';
+import { Chunks, must, randomUuid, Scheduler, SeededRandom, type World } from '@tidelog/base';
 import { createLoopWorld, pause } from '@tidelog/base/testing';
 import { ConfigResourceType } from '@tidelog/config';
 import { newPartition } from '@tidelog/metadata';
 import type { RequestContext } from '@tidelog/net';
 import { batchesOf, buildGapBatch, ErrorCode, Produce, verifyCrc, type Codec } from '@tidelog/protocol';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import { StandaloneBroker } from '../testing/standalone-broker.ts';
@@ -145,6 +145,29 @@ test('each principal uses one thread at a time, and all of them together use two
   }
   await Promise.all(requests);
   expect(valuesIn(await stored())).toEqual(['0:b1', '1:c1', '2:a1', '3:a2', '4:a3']);
+});
+
+test("small batches of one principal do not all precede another principal's batch", async () => {
+  const world = createLoopWorld();
+  const { produce } = await start({ 'compression.type': 'gzip' }, world);
+  using _ = vi.spyOn(Scheduler.of(world), 'mustYield', 'get').mockReturnValue(true);
+  const flood = Array.from({ length: 20 }, () => produce(batchOf(['flood']), { principal: 'User:a' }));
+  const other = await produce(batchOf(['other'], { codec: 'gzip' }), { principal: 'User:b' });
+  await Promise.all(flood);
+  expect(other).toMatchObject({ baseOffset: 1 });
+});
+
+test("a principal's waiting batches do not yield to the event loop while the time budget lasts", async () => {
+  const world = createLoopWorld();
+  const { produce, stored } = await start({ 'compression.type': 'gzip' }, world);
+  const scheduler = Scheduler.of(world);
+  using mustYield = vi.spyOn(scheduler, 'mustYield', 'get').mockReturnValue(true);
+  using yields = vi.spyOn(scheduler, 'yield');
+  const requests = ['a', 'b', 'c'].map((value) => produce(batchOf([value])));
+  mustYield.mockReturnValue(false);
+  await Promise.all(requests);
+  expect(yields).not.toHaveBeenCalled();
+  expect(valuesIn(await stored())).toEqual(['0:a', '1:b', '2:c']);
 });
 
 test('a failed compression and a closed connection free their turn', async () => {

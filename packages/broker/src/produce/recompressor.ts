@@ -5,7 +5,7 @@
  * records, but 230 ms for crafted ones at level 9. Only a batch that is cheap even in the worst case is therefore
  * compressed on the event loop. Any other batch waits for a thread of the pool, which also bounds the memory.
  */
-import { getOrCreate, must, runSteps, Scheduler, type Chunks, type Steps, type World } from '@tidelog/base';
+import { must, runSteps, Scheduler, type Chunks, type Steps, type World } from '@tidelog/base';
 import { Semaphore, type LogConfig, type RecompressedRecords } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import {
@@ -19,6 +19,7 @@ import {
 } from '@tidelog/protocol';
 import type { ClientQuotas } from '@tidelog/security';
 import type { Replicas } from '../replication/replicas.ts';
+import { KeyedQueues } from './keyed-queues.ts';
 import { waitForQuota } from './quota-wait.ts';
 
 export interface Recompression {
@@ -119,27 +120,6 @@ export class Recompressor {
     const compressed = yield* resultOf(compressing);
     context.throttle(quotas.recordTaskTime(context, world.clock.monotonic() - startedAt));
     return compressed;
-  }
-}
-
-/** Runs the tasks with the same key one at a time, in order. */
-class KeyedQueues {
-  readonly #queues = new Map<string, { readonly turn: Semaphore; tasks: number }>();
-
-  /** Returns undefined if the connection closes before the task's turn. */
-  *run<Result>(
-    key: string,
-    steps: RecompressionSteps<Result>,
-    context: RequestContext,
-  ): RecompressionSteps<Result | undefined> {
-    const queue = getOrCreate(this.#queues, key, () => ({ turn: new Semaphore(1), tasks: 0 }));
-    queue.tasks++;
-    try {
-      return yield* queue.turn.runSteps(steps, (cancel) => context.onClose(cancel));
-    } finally {
-      queue.tasks--;
-      if (queue.tasks === 0) this.#queues.delete(key);
-    }
   }
 }
 
