@@ -136,3 +136,8 @@ test('without a registry, a terminal gets the bytes, and a search reports the un
   const search = await run('consume mixed --exit --filter value.user_id=8', options);
   expect(search.stderr).toContain('may have missed matches in 3 records');
 });
+
+test.each([true, false])('--value-schema does not change what a filter selects (terminal: %s)', async (isTerminal) => {
+  const line = 'consume mixed --exit --value-schema --skip-message-on-error --filter value.user_id>6';
+  expect((await run(line, { isTerminal })).stdout).toBe('{"user_id":{"int":7}}\n{"userId":8}\n');
+});

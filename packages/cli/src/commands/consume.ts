@@ -110,9 +110,9 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   }
   const print = printerFor(flags);
   await using kafka = new Kafka({ brokers, clientId, tls, sasl, requestListener: new WaitNotices() });
-  const search = new RecordSearch(Scheduler.of(kafka.cluster.world), flags);
-  await checkTopicsExist(kafka, topics, flags);
   const decoder = await RecordDecoder.create(flags);
+  const search = new RecordSearch(Scheduler.of(kafka.cluster.world), decoder, flags);
+  await checkTopicsExist(kafka, topics, flags);
   // As in kafka-console-consumer, -1 means no limit.
   const limit = Number(flags.maxMessages ?? -1) < 0 ? Infinity : Number(flags.maxMessages);
   // With --max-messages, take one record at a time so that the group consumes only the records that were printed.
@@ -126,9 +126,9 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
 /** Yields the undecoded records that `tidelog consume <topic> --exit` would print with these options. */
 export async function* findRecords(kafka: Kafka, topic: string, given: ConsumeFlags): AsyncGenerator<Message> {
   const flags = { ...given, exit: true };
-  const search = new RecordSearch(Scheduler.of(kafka.cluster.world), flags);
-  await checkTopicsExist(kafka, [topic], flags);
   const decoder = await RecordDecoder.create(flags);
+  const search = new RecordSearch(Scheduler.of(kafka.cluster.world), decoder, flags);
+  await checkTopicsExist(kafka, [topic], flags);
   const source = await openSource(kafka, { topics: [topic], decoder, batchSize: defaultBatchSize }, flags);
   for await (const { messages } of source.batches()) {
     for (const message of messages) {

@@ -91,6 +91,7 @@ export class RecordDecoder {
   readonly #skipsInvalid: boolean;
   /** The serde contexts, one per partition and part, whose current record is waiting for its schema. */
   readonly #waiting = new Set<object>();
+  readonly #originals = new WeakMap<Buffer, Buffer>();
   readonly #failure = Promise.withResolvers<Error>();
 
   static async create(flags: RecordSchemaFlags): Promise<RecordDecoder> {
@@ -130,6 +131,11 @@ export class RecordDecoder {
     return false;
   }
 
+  /** Returns the stored bytes of a key or value, which this decoder may have replaced with JSON. */
+  originalOf(data: Buffer | null): Buffer | null {
+    return data && (this.#originals.get(data) ?? data);
+  }
+
   #wrap(serde: Serde<string>): Serde<Decoded> {
     return {
       serialize: () => null,
@@ -138,6 +144,7 @@ export class RecordDecoder {
         let decoded: Decoded;
         try {
           decoded = bytes && Buffer.from(await serde.deserialize(bytes, context));
+          if (bytes !== null && decoded !== null) this.#originals.set(decoded, bytes);
         } catch (error) {
           if (!(error instanceof InvalidRecordError)) {
             const text = `cannot decode a ${context.part} of topic ${context.topic}: ${errorMessage(error)}`;

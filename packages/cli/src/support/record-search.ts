@@ -3,7 +3,7 @@ import type { Message, ShareMessage } from '@tidelog/client';
 import { counted, type Scheduler } from '@tidelog/base';
 import { RecordFilter } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
-import type { RecordSchemaFlags } from '../schemas/records.ts';
+import type { RecordDecoder, RecordSchemaFlags } from '../schemas/records.ts';
 import { SchemaDetector, type Detected } from '../schemas/schema-detector.ts';
 
 export interface SearchFlags extends RecordSchemaFlags {
@@ -30,12 +30,14 @@ export function withSearchOptions(command: Command, verb: 'print' | 'replay'): C
 export class RecordSearch {
   readonly #flags: SearchFlags;
   readonly #filter: RecordFilter;
+  readonly #decoder: RecordDecoder;
   readonly #detector: SchemaDetector;
   readonly #printsDecoded: boolean;
   #unchecked = 0;
 
   /** Throws if a filter is invalid, or is combined with a group. */
-  constructor(scheduler: Scheduler, flags: SearchFlags) {
+  constructor(scheduler: Scheduler, decoder: RecordDecoder, flags: SearchFlags) {
+    this.#decoder = decoder;
     this.#flags = flags;
     this.#filter = new RecordFilter(scheduler, { key: flags.withKey, text: flags.contains, where: flags.filter });
     this.#detector = new SchemaDetector(flags);
@@ -70,7 +72,12 @@ export class RecordSearch {
     if (!this.#printsDecoded) return message;
     const { topic, partition, offset, timestamp, headers, deliveryCount } = message as ShareMessage;
     const shown = { topic, partition, offset, timestamp, headers, deliveryCount };
-    return { ...shown, key: jsonOr(decoded.key, key), value: jsonOr(decoded.value, value) };
+    const { keySchema, valueSchema } = this.#flags;
+    return {
+      ...shown,
+      key: keySchema === true ? key : jsonOr(decoded.key, key),
+      value: valueSchema === true ? value : jsonOr(decoded.value, value),
+    };
   }
 
   printGaps(): void {
@@ -81,9 +88,11 @@ export class RecordSearch {
     );
   }
 
+  /** A filter always reads the console's JSON. That of `--value-schema` wraps unions and renames Protobuf fields. */
   #decode(message: Message, part: 'key' | 'value'): Promise<Detected> | undefined {
-    const isDecoded = this.#flags[`${part}Schema`] === true;
-    return isDecoded || this.#flags.raw === true ? undefined : this.#detector.decode(message[part]);
+    if (this.#flags.raw === true) return undefined;
+    if (this.#flags[`${part}Schema`] === true && !this.#filter.isFiltering) return undefined;
+    return this.#detector.decode(this.#decoder.originalOf(message[part]));
   }
 }
 
