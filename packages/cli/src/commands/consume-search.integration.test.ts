@@ -141,3 +141,14 @@ test.each([true, false])('--value-schema does not change what a filter selects (
   const line = 'consume mixed --exit --value-schema --skip-message-on-error --filter value.user_id>6';
   expect((await run(line, { isTerminal })).stdout).toBe('{"user_id":{"int":7}}\n{"userId":8}\n');
 });
+
+test('a search without a match reports on a terminal that it waits for new records', async () => {
+  const { isTTY } = process.stderr;
+  process.stderr.isTTY = true;
+  try {
+    const { stderr } = await run('consume orders --contains none --timeout-ms 4s');
+    expect(stderr).toBe('Waiting for new records. Press Ctrl-C to stop.\n');
+  } finally {
+    process.stderr.isTTY = isTTY;
+  }
+});

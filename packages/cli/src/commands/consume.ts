@@ -288,10 +288,16 @@ async function printRecords(
     stop();
   };
   const idleTimer = flags.timeoutMs === undefined ? undefined : setTimeout(onIdle, Number(flags.timeoutMs)).unref();
-  const notice =
+  const printIdleNotice = (): void => {
+    notice = undefined;
+    console.error('Waiting for new records. Press Ctrl-C to stop.');
+  };
+  let notice =
     process.stderr.isTTY && flags.exit !== true ? setTimeout(printIdleNotice, idleNoticeMs).unref() : undefined;
   for await (const { messages, onPrinted } of source.batches()) {
-    clearTimeout(notice);
+    // The output of a search does not show whether it has reached the end.
+    if (search.isFiltering) notice?.refresh();
+    else clearTimeout(notice);
     isPrinting = true;
     let isSkipped = false;
     try {
@@ -320,10 +326,6 @@ async function printRecords(
 }
 
 const idleNoticeMs = 3000;
-
-function printIdleNotice(): void {
-  console.error('Waiting for new records. Press Ctrl-C to stop.');
-}
 
 const isOffset = (from: string): boolean => /^-?\d+$/.test(from);
 

@@ -50,6 +50,10 @@ export class RecordSearch {
     }
   }
 
+  get isFiltering(): boolean {
+    return this.#filter.isFiltering;
+  }
+
   /** False if `select` would return every message unchanged. */
   get isActive(): boolean {
     return this.#filter.isFiltering || this.#printsDecoded;
