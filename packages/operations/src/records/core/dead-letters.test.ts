@@ -30,3 +30,11 @@ test.each([
     expected,
   );
 });
+
+test.each([
+  ['Spring Kafka', 'kafka_dlt-exception-message', 'kafka_dlt-original-offset'],
+  ['Kafka Connect', '__connect.errors.exception.message', '__connect.errors.offset'],
+])('the dead letters of %s are recognized', (_, errorHeader, offsetHeader) => {
+  expect(letterOf({ [errorHeader]: 'no price' })?.error).toBe('no price');
+  expect(isDeadLetterHeader(offsetHeader)).toBe(true);
+});

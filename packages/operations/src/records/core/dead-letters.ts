@@ -1,10 +1,12 @@
 /**
- * The headers of dead letters, as the client's consumer and a share group write them. The console's page imports this
- * file, so it must not use Node.js.
+ * The headers of dead letters, as the client's consumer, a share group, Spring Kafka and Kafka Connect write them. The
+ * console's page imports this file, so it must not use Node.js.
  */
 const formats = [
   { prefix: 'dead-letter-', error: 'dead-letter-error' },
   { prefix: '__dlq.errors.', error: '__dlq.errors.message' },
+  { prefix: 'kafka_dlt-', error: 'kafka_dlt-exception-message' },
+  { prefix: '__connect.errors.', error: '__connect.errors.exception.message' },
 ] as const;
 
 /** Returns the text of the last header with this name. */
