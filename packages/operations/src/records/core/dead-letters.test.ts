@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { deadLetterOf, isDeadLetterHeader, suggestReplayTopic } from './dead-letters.ts';
+import { countErrors, deadLetterOf, isDeadLetterHeader, suggestReplayTopic } from './dead-letters.ts';
 
 const letterOf = (headers: Record<string, string>) => deadLetterOf((name) => headers[name]);
 
@@ -37,4 +37,12 @@ test.each([
 ])('the dead letters of %s are recognized', (_, errorHeader, offsetHeader) => {
   expect(letterOf({ [errorHeader]: 'no price' })?.error).toBe('no price');
   expect(isDeadLetterHeader(offsetHeader)).toBe(true);
+});
+
+test('errors that differ only after their first line are counted separately', () => {
+  const errors = ['[\n  "no price"\n]', '[\n  "no item"\n]', '[\n  "no item"\n]'];
+  expect(countErrors(errors.map((error) => ({ error })))).toEqual([
+    { error: '[ "no item" ]', count: 2 },
+    { error: '[ "no price" ]', count: 1 },
+  ]);
 });

@@ -41,9 +41,11 @@ export function suggestReplayTopic(
   return candidates.find((name) => name !== source && existing.includes(name));
 }
 
-/** Returns each distinct first line of the errors with its count, most frequent first. */
+const maxErrorLength = 200;
+
+/** Returns each distinct error, shortened to one line, with its count, most frequent first. */
 export function countErrors(items: readonly { readonly error: string }[]): { error: string; count: number }[] {
-  const groups = Map.groupBy(items, ({ error }) => error.split('\n')[0] ?? '');
+  const groups = Map.groupBy(items, ({ error }) => error.replaceAll(/\s+/g, ' ').trim().slice(0, maxErrorLength));
   return Array.from(groups, ([error, { length }]) => ({ error, count: length })).sort((a, b) => b.count - a.count);
 }
 
