@@ -66,3 +66,13 @@ test('jobs are found by their data beyond the first page, and redriven by their 
   expect(await run('queues redrive emails --contains timeout')).toContain('Moved 2 dead jobs');
   expect((await Array.fromAsync(queue.dead())).map(({ id }) => id)).toEqual(['job-2']);
 });
+
+test('a search lists at most --max jobs, and its next page has the remaining matches', async () => {
+  const values = ['red', 'blue', 'red', 'blue', 'red'];
+  await kafka.queue<string>('paint').addBulk(values.map((value, n) => ({ value, id: `job-${n}` })));
+  const command = 'queues jobs paint --contains red --max 2 --json';
+  const first = JSON.parse(await run(command)) as { next: string };
+  expect(first).toMatchObject({ jobs: [{ id: 'job-0' }, { id: 'job-2' }] });
+  const second: unknown = JSON.parse(await run(`${command} --after ${first.next}`));
+  expect(second).toMatchObject({ jobs: [{ id: 'job-4' }], next: null });
+});

@@ -7,7 +7,7 @@ export interface JobSearch {
   readonly filter: RecordFilter;
   /** The `next` field of an earlier result. */
   readonly after?: string | undefined;
-  /** The search ends when it has this many jobs. A filtered result can have more, because a page is never split. */
+  /** The search ends when it has this many jobs. */
   readonly limit: number;
   /** Ends the search early. The result then has a `next` position, although it has fewer jobs than the limit. */
   readonly isOver?: () => boolean;
@@ -22,16 +22,30 @@ export interface FoundJobs {
 const scannedPageSize = 500;
 
 export async function findJobs(queue: Queue<Buffer>, search: JobSearch): Promise<FoundJobs> {
-  const { state, filter, limit, isOver, signal } = search;
+  const { filter, limit, isOver } = search;
   const jobs: StoredJob<Buffer>[] = [];
   let next = search.after;
   do {
-    const page = await queue.list({ state, after: next, signal, limit: filter.isFiltering ? scannedPageSize : limit });
-    for (const job of page.jobs) if ((await filter.check(recordOf(job))) === 'matched') jobs.push(job);
+    const rest = { ...search, after: next, limit: limit - jobs.length };
+    const page = await searchPage(queue, rest, filter.isFiltering ? scannedPageSize : limit);
+    jobs.push(...page.jobs);
     next = page.next;
     if (isOver?.() === true) break;
   } while (filter.isFiltering && next !== undefined && jobs.length < limit);
   return { jobs, next };
+}
+
+async function searchPage(queue: Queue<Buffer>, search: JobSearch, pageSize: number): Promise<FoundJobs> {
+  const { state, filter, after, limit, signal } = search;
+  const page = await queue.list({ state, after, signal, limit: pageSize });
+  const jobs: StoredJob<Buffer>[] = [];
+  for (const [index, job] of page.jobs.entries()) {
+    if ((await filter.check(recordOf(job))) !== 'matched') continue;
+    // Only the end of a page has a position, so request a page that ends before this match.
+    if (jobs.length === limit) return await searchPage(queue, search, index);
+    jobs.push(job);
+  }
+  return { jobs, next: page.next };
 }
 
 function recordOf({ id, bytes, name, error, headers }: StoredJob<Buffer>) {
