@@ -346,6 +346,10 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await button(alice, 'Replay').click();
     await button(alice, 'Replay 1 dead letter').click();
     await alice.getByText('Replayed 1 of 1').waitFor();
+
+    await open(alice, `topics/${failed}?from=offset&at=500`);
+    await button(alice, 'Replay all').click();
+    expect(await dialog.innerText()).toContain('--from 500');
   });
 
   test('finds a dead job by its data, and retries those with one error', async () => {

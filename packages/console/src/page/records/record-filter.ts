@@ -95,9 +95,9 @@ export function optionsOf(filter: RecordFilter): string {
   return given.map(([name, value]) => ` --${name} ${shellWord(value)}`).join('');
 }
 
-function startOptionOf({ from, at, partition, isLive }: RecordFilter): string {
+function startOptionOf({ from, at, isLive }: RecordFilter): string {
   if (isLive) return 'latest';
-  if (from === 'offset' && partition !== '') return at;
+  if (from === 'offset') return at;
   const time = new Date(at);
   return from === 'time' && !Number.isNaN(time.getTime()) ? time.toISOString() : '';
 }
