@@ -57,10 +57,11 @@ test('jobs are found by their data beyond the first page, and redriven by their 
   await queue.purge();
   await queue.addBulk([1, 2, 3].map((n) => ({ value: { n }, id: `job-${n}` })));
   const fail = ({ id }: { id: string }) =>
-    Promise.reject(new UnrecoverableError(id === 'job-2' ? 'bounced' : 'timeout'));
+    Promise.reject(new UnrecoverableError(id === 'job-2' ? '\nbounced' : 'timeout'));
   const worker = queue.work(fail, { onFailed: () => undefined });
   await expect.poll(async () => (await queue.describe())?.dead, { timeout: 60_000 }).toBe(3);
   await worker.close();
+  expect(await run('queues jobs emails --state dead')).toContain('bounced');
   expect(await run('queues redrive emails --contains timeout --dry-run')).toContain('Would move 2 dead jobs');
   expect(await run('queues redrive emails --contains nothing')).toContain('Moved 0 dead jobs');
   expect(await run('queues redrive emails --contains timeout')).toContain('Moved 2 dead jobs');

@@ -3,6 +3,7 @@ import type { JobRetention, JobState, Kafka, Queue, QueueLimits, StoredJob } fro
 import { counted, Scheduler } from '@tidelog/base';
 import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
 import { jobLossWarnings } from '@tidelog/operations/job-loss';
+import { errorLine } from '@tidelog/operations/dead-letters';
 import type { QueueSummary } from '@tidelog/operations/views';
 import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
@@ -336,7 +337,7 @@ function printJobs(jobs: readonly StoredJob<Buffer>[]): void {
     { title: 'VALUE', value: (job) => shortened(job.bytes?.toString('utf8', 0, 4 * shownCharacters) ?? 'null') },
     {
       title: jobs[0]?.state === 'active' ? 'PROGRESS' : 'RESULT',
-      value: (job) => job.error?.split('\n')[0] ?? shortened(resultOf(job)),
+      value: (job) => (job.error === undefined ? shortened(resultOf(job)) : errorLine(job.error)),
     },
   ]);
 }

@@ -1,5 +1,6 @@
 /** The jobs of a queue in one state or with one ID, and the buttons that change them. */
 import { jobLossWarnings } from '@tidelog/operations/job-loss';
+import { errorLine } from '@tidelog/operations/dead-letters';
 import type { QueueStatus } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { JobView } from '../../api/queues.ts';
@@ -171,7 +172,7 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
           </a>{' '}
           {name} {isOpen && `(${state})`}
         </p>
-        {error !== undefined && <p class="error">{isOpen ? error : error.split('\n')[0]}</p>}
+        {error !== undefined && <p class="error">{isOpen ? error : errorLine(error)}</p>}
         {!isOpen && <p class="mono preview">{lineOf(value)}</p>}
         {!isOpen && returnValue !== undefined && <p class="mono preview">Returned {returnValue}</p>}
         {job.progress !== undefined && <p class="mono">Progress {job.progress}</p>}

@@ -43,9 +43,12 @@ export function suggestReplayTopic(
 
 const maxErrorLength = 200;
 
+/** Shortens an error to one line. Its own first line can be empty, or only the bracket of formatted JSON. */
+export const errorLine = (error: string): string => error.replaceAll(/\s+/g, ' ').trim().slice(0, maxErrorLength);
+
 /** Returns each distinct error, shortened to one line, with its count, most frequent first. */
 export function countErrors(items: readonly { readonly error: string }[]): { error: string; count: number }[] {
-  const groups = Map.groupBy(items, ({ error }) => error.replaceAll(/\s+/g, ' ').trim().slice(0, maxErrorLength));
+  const groups = Map.groupBy(items, ({ error }) => errorLine(error));
   return Array.from(groups, ([error, { length }]) => ({ error, count: length })).sort((a, b) => b.count - a.count);
 }
 
