@@ -380,5 +380,9 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await retry(alice);
     await alice.getByText('Retried 6 of 6 jobs').waitFor();
     expect(await queue.describe()).toMatchObject({ dead: 54, waiting: 6 });
+
+    await open(eve, 'topics/emails/settings');
+    await button(eve, 'Empty topic').click();
+    await eve.getByText('tidelog queues purge emails').waitFor();
   });
 });

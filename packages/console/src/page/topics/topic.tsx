@@ -115,7 +115,9 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
 
 function EmptyTopic({ name }: { name: string }): JSX.Element {
   const { data: configs } = useResource<ConfigView[]>(pathOf('topics', name, 'configs'), { everyMs: false });
-  const policy = configs?.find((config) => config.name === 'cleanup.policy')?.value ?? '';
+  const valueOf = (key: string): string => configs?.find((config) => config.name === key)?.value ?? '';
+  const queueText = `The topic of a job queue cannot be emptied. Run "tidelog queues purge ${name} --state waiting".`;
+  const explanation = valueOf('job.queue.enable') === 'true' ? queueText : compactedTopicText;
   const empty = useAction(
     () => fetchJson(pathOf('topics', name, 'records'), { method: 'DELETE' }),
     () => goTo(['topics', name]),
@@ -126,7 +128,7 @@ function EmptyTopic({ name }: { name: string }): JSX.Element {
       name={name}
       command={`delete-records ${name} --before end`}
       action={empty}
-      obstacle={isOnlyCompacted(policy) ? compactedTopicText : undefined}
+      obstacle={isOnlyCompacted(valueOf('cleanup.policy')) ? explanation : undefined}
     >
       This permanently deletes all records, including those that consumers have not read. The topic keeps its partitions
       and configuration, and new records continue at the next offsets.
