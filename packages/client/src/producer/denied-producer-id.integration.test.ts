@@ -26,6 +26,7 @@ test('a producer that was denied a producer ID works once it is authorized', asy
   const producer = kafka.producer();
   const send = (): Promise<unknown> => producer.send('orders', { value: 'x' }).catch((error: unknown) => error);
   expect(await send()).toMatchObject({ code: 'CLUSTER_AUTHORIZATION_FAILED', fatal: false });
+  expect(String(await send())).toContain('Write on the topic');
   const lenient = kafka.producer({ allowDeniedProducerId: true });
   await expect(lenient.send('orders', { value: 'x' })).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
   await kafka.admin.deleteAcls(denied);
