@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
@@ -76,4 +77,16 @@ test('a search lists at most --max jobs, and its next page has the remaining mat
   expect(first).toMatchObject({ jobs: [{ id: 'job-0' }, { id: 'job-2' }] });
   const second: unknown = JSON.parse(await run(`${command} --after ${first.next}`));
   expect(second).toMatchObject({ jobs: [{ id: 'job-4' }], next: null });
+});
+
+test('on a terminal, a replay prompts with its count, and copies nothing if the user declines', async () => {
+  await kafka.admin.createTopics({ letters: {}, declined: {} });
+  await kafka.producer().send('letters', { value: 'x', headers: { 'dead-letter-error': 'down' } });
+  const input = Object.assign(Readable.from(['n\n']), { isTTY: true });
+  const write = vi.fn<(text: string) => void>();
+  using _in = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never);
+  using _err = vi.spyOn(process, 'stderr', 'get').mockReturnValue({ isTTY: true, write } as never);
+  await expect(run('topics replay letters --to declined --json')).rejects.toThrow('nothing was replayed');
+  expect(write).toHaveBeenCalledWith('Copy 1 dead letter to declined? [y/N] ');
+  expect(await read('declined')).toEqual([]);
 });

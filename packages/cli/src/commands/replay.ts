@@ -63,7 +63,7 @@ async function replay(kafka: Kafka, source: string, flags: ReplayFlags): Promise
     throw new Error(`specify an existing target topic, as in --to ${suggestion ?? '<topic>'}`);
   }
   const needsConfirmation = letters.length > 0 && flags.yes !== true && isInteractive();
-  if (needsConfirmation && !(await confirm(`Copy them to ${target}?`)))
+  if (needsConfirmation && !(await confirm(`Copy ${counted(letters.length, 'dead letter')} to ${target}?`)))
     throw new Error('canceled: nothing was replayed');
   if ((await fetchTopic(kafka.cluster, source)).topicId !== topicId) {
     throw new Error(`topic ${source} was recreated after the preview; run the command again`);
