@@ -2,7 +2,7 @@
 #
 #   export COMPOSE_FILE=docker-compose.yml:docker-compose.tiered.yml
 #   docker compose up --build --wait
-#   docker compose exec broker-1 tidelog remote status
+#   docker compose exec broker-1 tidelog backup status
 #
 # The store is on the same machine as the brokers, so it does not protect against the loss of that machine.
 # It publishes no port, so only the containers of this project can use the default credentials.

@@ -247,7 +247,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Records{{ with $labels.topic }} of {{ . }}{{ end }} cannot be read from {{ or $labels.instance "the bucket" }}'
-          description: The broker log names the file or the object. Run "tidelog doctor", and "tidelog remote verify" for the bucket.
+          description: The broker log names the file or the object. Run "tidelog doctor", and "tidelog backup verify" for the bucket.
           causes: *causes
           runbook_url: docs/operate/troubleshooting.md#runbooks
       - alert: TidelogBackupLag
@@ -262,7 +262,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The backup or the upload of segments lags
-          description: Run "tidelog remote status" for the backup checkpoint and the upload lag of each broker.
+          description: Run "tidelog backup status" for the backup checkpoint and the upload lag of each broker.
           causes: *causes
           runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
       # A pass of the garbage collector continues after a failed deletion, so the next error can be an hour later.

@@ -10,7 +10,7 @@ const port = Number(process.env['PORT'] ?? 19_092);
 const passwords = { admin: randomUUID(), shop: randomUUID() };
 const cwd = mkdtempSync(join(tmpdir(), 'secured-cluster-'));
 const tidelog = join(import.meta.dirname, '../node_modules/tidelog/bin/tidelog.mjs');
-execFileSync(process.execPath, [tidelog, 'certs', 'dev'], { cwd });
+execFileSync(process.execPath, [tidelog, 'security', 'certs', 'dev'], { cwd });
 writeFileSync(join(cwd, 'users'), `admin=${passwords.admin}\n`, { mode: 0o600 });
 const env = {
   ...process.env,

@@ -129,7 +129,7 @@ async function consume(
   return endWork(bytes);
 }
 
-/** Deletes the broker's disk. Measures `tidelog restore`, and the time from the start to the first records. */
+/** Deletes the broker's disk. Measures `tidelog backup restore`, and the time from the start to the first records. */
 async function restore({ process: broker, connection }: LiveBroker, topic: string): Promise<Measurement[]> {
   // The backup must have caught up with the last segments, or the restore would download them as tails.
   const idleSince = performance.now();
@@ -139,7 +139,7 @@ async function restore({ process: broker, connection }: LiveBroker, topic: strin
   rmSync(broker.dataDirectory, { recursive: true });
   const [program = '', ...args] = broker.runtime.storage.slice(0, -1);
   const restoreAt = performance.now();
-  await promisify(execFile)(program, [...args, 'restore', '--force', '-c', broker.propertiesFile]);
+  await promisify(execFile)(program, [...args, 'backup', 'restore', '--force', '-c', broker.propertiesFile]);
   const startAt = performance.now();
   broker.spawn();
   while (!(await consume({ connection, pid: broker.pid }, topic, 1).then(Boolean, () => false))) {
@@ -148,7 +148,7 @@ async function restore({ process: broker, connection }: LiveBroker, topic: strin
   }
   const fetchSeconds = (performance.now() - startAt) / 1000;
   return [
-    { name: 'Duration of tidelog restore', unit: 's', values: [(startAt - restoreAt) / 1000] },
+    { name: 'Duration of tidelog backup restore', unit: 's', values: [(startAt - restoreAt) / 1000] },
     {
       name: 'Time from broker start after the restore to the first fetch',
       unit: 's',

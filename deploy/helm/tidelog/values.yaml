@@ -70,14 +70,14 @@ remoteStorage:
   secretName: ''
   restore:
     # Restores the cluster from this generation of the backup before the nodes start. Requires empty volumes.
-    # "tidelog remote verify" shows the generation. A restore raises it, so it happens only once.
+    # "tidelog backup verify" shows the generation. A restore raises it, so it happens only once.
     generation: null
     # For a drill: the restored cluster reads the bucket and never writes to it.
     readOnly: false
-    # More options for "tidelog restore", such as --at=2026-03-01T14:05:00Z or --newest.
+    # More options for "tidelog backup restore", such as --at=2026-03-01T14:05:00Z or --newest.
     extraArgs: []
   verify:
-    # A cron schedule, such as '0 3 * * 0', on which a Job runs "tidelog remote verify". It downloads the whole backup.
+    # A cron schedule, such as '0 3 * * 0', on which a Job runs "tidelog backup verify". It downloads the whole backup.
     schedule: ''
     # More options, such as --quick.
     extraArgs: []
@@ -209,7 +209,7 @@ updater:
 
 diagnosticMode:
   # Starts the pods with their volumes, settings and secrets, but without the nodes, for offline commands such as
-  # "tidelog quorum recover". The pods stay unready. See "Lost majority" in README.md.
+  # "tidelog cluster quorum recover". The pods stay unready. See "Lost majority" in README.md.
   enabled: false
 
 pdb:

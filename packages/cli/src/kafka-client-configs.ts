@@ -1,6 +1,7 @@
 /**
- * Translates kafka-configs commands for users, clients and IPs to `tidelog quotas` and, for SCRAM credentials, `tidelog
- * users`. An entity can be given as `--user alice` or as `--entity-type users --entity-name alice`.
+ * Translates kafka-configs commands for users, clients and IPs to `tidelog security quotas` and, for SCRAM
+ * credentials, `tidelog security users`. An entity can be given as `--user alice` or as
+ * `--entity-type users --entity-name alice`.
  */
 import { parseArgs } from 'node:util';
 import { keyValues } from './support/common-options.ts';
@@ -56,13 +57,14 @@ export function clientConfigArguments(args: readonly string[]): readonly string[
       return named[at]?.name === 'entity-default' ? [`--${option}-defaults`] : optionOf(option, named[at]?.value);
     }),
   ].flat();
-  if (values.describe === true) return ['quotas', 'list', ...entity, ...common];
+  if (values.describe === true) return ['security', 'quotas', 'list', ...entity, ...common];
   const changes = { added: values['add-config'] ?? [], deleted: values['delete-config'] ?? [] };
   if ([...changes.added, ...changes.deleted].some((change) => change.includes('SCRAM-'))) {
-    return ['users', 'set', ...passwordArguments(entity, changes), ...common];
+    return ['security', 'users', 'set', ...passwordArguments(entity, changes), ...common];
   }
   const added = changes.added.flatMap((change) => ['--add-config', change]);
   return [
+    'security',
     'quotas',
     'set',
     ...entity,
@@ -87,7 +89,7 @@ function passwordArguments([option, user, ...others]: readonly string[], { added
     throw new Error('kafka-configs: SCRAM credentials require exactly one --user and no other entity');
   }
   if (deleted.length > 0)
-    throw new Error(`kafka-configs: to delete SCRAM credentials, run "tidelog users delete ${user}"`);
+    throw new Error(`kafka-configs: to delete SCRAM credentials, run "tidelog security users delete ${user}"`);
   const credentials = keyValues(added, '--add-config').map(({ name, value }) => {
     const [, iterations = '4096', password] = /^(?:iterations=(\d+),)?password=(.*)$/s.exec(value) ?? [];
     if (!name.startsWith('SCRAM-') || password === undefined) {

@@ -1,4 +1,4 @@
-/** Translates the arguments of Kafka's performance tools to `tidelog perf`. */
+/** Translates the arguments of Kafka's performance tools to `tidelog debug perf`. */
 
 const olderNames: Readonly<Record<string, string>> = {
   '--broker-list': '--bootstrap-server',

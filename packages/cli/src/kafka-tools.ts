@@ -56,8 +56,11 @@ function groupTypeArguments(args: readonly string[]): string[] {
 }
 
 const tools: Readonly<Record<string, Tool>> = {
-  'kafka-acls': { command: 'acls', subcommands: { '--list': 'list', '--add': 'create', '--remove': 'delete' } },
-  'kafka-broker-api-versions': { command: 'api-versions' },
+  'kafka-acls': {
+    command: 'security acls',
+    subcommands: { '--list': 'list', '--add': 'create', '--remove': 'delete' },
+  },
+  'kafka-broker-api-versions': { command: 'debug api-versions' },
   'kafka-cluster': { command: 'cluster', subcommands: { 'cluster-id': 'id', unregister: 'unregister' } },
   'kafka-configs': {
     command: 'configs',
@@ -66,42 +69,54 @@ const tools: Readonly<Record<string, Tool>> = {
     // Kafka's tool never prompts.
     options: (args) => (args.includes('--alter') ? [...args, '--yes'] : args),
   },
-  'kafka-consumer-groups': { command: 'groups', subcommands: groupActions },
+  'kafka-consumer-groups': {
+    command: 'groups',
+    subcommands: groupActions,
+    // Without --type, the command would also accept the name of a share group.
+    options: (args) => (args.includes('--list') ? args : [...args, '--type', 'classic,consumer']),
+  },
   'kafka-console-consumer': { command: 'consume', options: consumeArguments },
   'kafka-console-producer': { command: 'produce', options: (args) => args.map((one) => olderNames[one] ?? one) },
   'kafka-console-share-consumer': { command: 'consume', options: shareConsumeArguments },
-  'kafka-consumer-perf-test': { command: 'perf consume', options: consumerPerfArguments },
+  'kafka-consumer-perf-test': { command: 'debug perf consume', options: consumerPerfArguments },
   'kafka-delegation-tokens': {
-    command: 'tokens',
+    command: 'security tokens',
     subcommands: { '--create': 'create', '--describe': 'list', '--renew': 'renew', '--expire': 'expire' },
   },
-  'kafka-delete-records': { command: 'delete-records' },
-  'kafka-dump-log': { command: 'dump-log' },
-  'kafka-e2e-latency': { command: 'perf latency', options: latencyArguments },
-  'kafka-features': { command: 'features', subcommands: words('describe', 'upgrade', 'downgrade', 'disable') },
-  'kafka-get-offsets': { command: 'offsets', options: (args) => args.map((one) => olderNames[one] ?? one) },
+  'kafka-delete-records': { command: 'topics delete-records' },
+  'kafka-dump-log': { command: 'debug dump-log' },
+  'kafka-e2e-latency': { command: 'debug perf latency', options: latencyArguments },
+  'kafka-features': { command: 'cluster features', subcommands: words('describe', 'upgrade', 'downgrade', 'disable') },
+  'kafka-get-offsets': { command: 'topics offsets', options: (args) => args.map((one) => olderNames[one] ?? one) },
   'kafka-groups': { command: 'groups', subcommands: options('list'), options: groupTypeArguments },
-  'kafka-leader-election': { command: 'leader-election' },
+  'kafka-leader-election': { command: 'topics leader-election' },
   'kafka-log-dirs': {
-    command: 'log-dirs',
+    command: 'disks list',
     // Always print JSON, because scripts parse the JSON document that kafka-log-dirs prints.
     options: (args) => [...args.filter((one) => one !== '--describe'), '--json'],
   },
   'kafka-metadata-quorum': {
-    command: 'quorum',
+    command: 'cluster quorum',
     subcommands: words('describe', 'add-controller', 'remove-controller'),
-    // Drop --status and --replication, because `tidelog quorum describe` always prints both.
+    // Drop --status and --replication, because `tidelog cluster quorum describe` always prints both.
     options: (args) => args.filter((one) => one !== '--status' && one !== '--replication'),
   },
-  'kafka-metadata-shell': { command: 'metadata-shell' },
-  'kafka-producer-perf-test': { command: 'perf produce', options: producerPerfArguments },
-  'kafka-reassign-partitions': { command: 'reassign', subcommands: options('execute', 'verify', 'cancel', 'list') },
+  'kafka-metadata-shell': { command: 'debug metadata-shell' },
+  'kafka-producer-perf-test': { command: 'debug perf produce', options: producerPerfArguments },
+  'kafka-reassign-partitions': {
+    command: 'reassign',
+    subcommands: options('generate', 'execute', 'verify', 'cancel', 'list'),
+  },
   'kafka-server-start': {
     command: 'server',
     options: (args) => args.map((one) => (one === '-daemon' ? '--daemon' : one)),
   },
-  'kafka-share-consumer-perf-test': { command: 'perf consume', options: shareConsumerPerfArguments },
-  'kafka-share-groups': { command: 'share-groups', subcommands: groupActions },
+  'kafka-share-consumer-perf-test': { command: 'debug perf consume', options: shareConsumerPerfArguments },
+  'kafka-share-groups': {
+    command: 'groups',
+    subcommands: groupActions,
+    options: (args) => [...args, '--type', 'share'],
+  },
   'kafka-storage': { command: 'storage', subcommands: words('format', 'info', 'random-uuid') },
   'kafka-transactions': {
     command: 'transactions',
@@ -114,6 +129,8 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-topics': { command: 'topics', subcommands: options('create', 'list', 'describe', 'alter', 'delete') },
 };
 
+export const kafkaToolNames: readonly string[] = Object.keys(tools);
+
 const nameListers = new Set(['kafka-topics', 'kafka-consumer-groups', 'kafka-share-groups']);
 
 /** Translates an invocation of a Kafka tool to `tidelog` arguments. Other invocations are returned unchanged. */
@@ -121,19 +138,20 @@ export function translateKafkaTool(args: readonly string[]): readonly string[] {
   const [name = '', ...given] = args;
   if (!name.startsWith('kafka-')) return args;
   const tool = tools[name];
-  if (tool === undefined)
-    throw new Error(`${name} is not supported. Supported tools: ${Object.keys(tools).join(', ')}`);
-  const { command, subcommands, options: translated, redirect } = tool;
+  if (tool === undefined) throw new Error(`${name} is not supported. Supported tools: ${kafkaToolNames.join(', ')}`);
+  const command = tool.command.split(' ');
+  const { subcommands, options: translated, redirect } = tool;
   const whole = redirect?.(given);
   if (whole !== undefined) return whole;
   const rest = given.includes('--help') ? given : (translated?.(given) ?? given);
-  if (subcommands === undefined) return [...command.split(' '), ...rest];
+  if (subcommands === undefined) return [...command, ...rest];
   const at = rest.findIndex((argument) => Object.hasOwn(subcommands, argument));
   const subcommand = subcommands[rest[at] ?? ''];
   // Scripts parse the output of these tools, which print only names unless they are asked for the state or type.
-  const isNameList = subcommand === 'list' && nameListers.has(name) && !rest.some((one) => /^--(state|type)/.test(one));
+  const isNameList =
+    subcommand === 'list' && nameListers.has(name) && !given.some((one) => /^--(state|type)/.test(one));
   if (subcommand !== undefined)
-    return [command, subcommand, ...rest.toSpliced(at, 1), ...(isNameList ? ['--names'] : [])];
-  if (rest.includes('--help')) return [command, '--help'];
+    return [...command, subcommand, ...rest.toSpliced(at, 1), ...(isNameList ? ['--names'] : [])];
+  if (rest.includes('--help')) return [...command, '--help'];
   throw new Error(`${name}: specify one of ${Object.keys(subcommands).join(', ')}`);
 }

@@ -1,4 +1,4 @@
-/** The entry point of `tidelog <command> <subcommand>`, with about one command per tool in Kafka's bin/ directory. */
+/** The entry point of `tidelog <command> <subcommand>`. */
 import { saveCodeCache } from '@tidelog/base/script-loader';
 import { createProgram } from './program.ts';
 import { reorderCommonOptions } from './support/argument-order.ts';

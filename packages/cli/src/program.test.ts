@@ -25,3 +25,8 @@ test('every option that takes a duration accepts 1h', async () => {
   const rate = options.find(({ long }) => long === '--rate');
   expect(rate?.parseArg?.('5/1h', undefined)).toEqual({ max: 5, perMs: 3_600_000 });
 });
+
+test('the help lists at most 25 commands', async () => {
+  const program = await createProgram();
+  expect(program.createHelp().visibleCommands(program).length).toBeLessThanOrEqual(25);
+});

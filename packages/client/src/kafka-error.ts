@@ -204,12 +204,14 @@ const advice = {
   INVALID_REPLICATION_FACTOR: 'The replication factor must not exceed the number of available brokers',
   NOT_ENOUGH_REPLICAS: 'The ISR is smaller than min.insync.replicas: check for offline or lagging brokers',
   NOT_ENOUGH_REPLICAS_AFTER_APPEND: 'The ISR is smaller than min.insync.replicas: check for offline or lagging brokers',
-  TOPIC_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the topic (tidelog acls, kafka-acls)',
+  TOPIC_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the topic (tidelog security acls, kafka-acls)',
   GROUP_AUTHORIZATION_FAILED:
-    'Add an ACL on the group: Read to consume, Describe to inspect it, Delete to delete it (tidelog acls, kafka-acls)',
-  CLUSTER_AUTHORIZATION_FAILED: 'Add an ACL that allows this operation on the cluster (tidelog acls, kafka-acls)',
+    'Add an ACL on the group: Read to consume, Describe to inspect it, Delete to delete it ' +
+    '(tidelog security acls, kafka-acls)',
+  CLUSTER_AUTHORIZATION_FAILED:
+    'Add an ACL that allows this operation on the cluster (tidelog security acls, kafka-acls)',
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
-    'Add an ACL that allows Write on the transactional ID (tidelog acls, kafka-acls)',
+    'Add an ACL that allows Write on the transactional ID (tidelog security acls, kafka-acls)',
   UNSUPPORTED_VERSION: 'The broker does not support this feature: upgrade the broker',
   PRODUCER_FENCED: 'A newer producer with the same transactional ID has fenced this one: close it',
   INVALID_PRODUCER_EPOCH: 'A newer producer with the same transactional ID has fenced this one: close it',
@@ -227,5 +229,5 @@ const advice = {
   DELEGATION_TOKEN_EXPIRED: 'The token has expired: create a new one',
   DELEGATION_TOKEN_OWNER_MISMATCH: "Only the token's owner or one of its renewers may do this",
   DELEGATION_TOKEN_AUTHORIZATION_FAILED:
-    "Add an ACL that allows CreateTokens on the token's owner (tidelog acls, kafka-acls)",
+    "Add an ACL that allows CreateTokens on the token's owner (tidelog security acls, kafka-acls)",
 } as const satisfies Partial<Record<KafkaErrorCode, string>> as Readonly<Partial<Record<KafkaErrorCode, string>>>;

@@ -113,7 +113,7 @@ export const topicSpecs = {
     doc: 'Maximum size of a record batch, after compression.',
   }),
   'message.offset.gaps.enable': boolean(false, {
-    doc: 'Whether producers may skip offsets, which tidelog mirror does to preserve the offsets of its source.',
+    doc: 'Whether producers may skip offsets, which the mirror does to preserve the offsets of its source.',
   }),
   'message.timestamp.after.max.ms': long(3_600_000, {
     min: 0,

@@ -130,7 +130,7 @@ class DryRun {
   }
 
   #warnOfChangedOffsets({ name }: Topic): void {
-    const upgrade = `, unless you first run "tidelog features upgrade --feature ${offsetGapsFeature}=1" there`;
+    const upgrade = `, unless you first run "tidelog cluster features upgrade --feature ${offsetGapsFeature}=1" there`;
     const reason = `the offsets can differ on the target${this.#gaps === 'disabled' ? upgrade : ''}`;
     this.#warnings.push(problemOf(name, `${reason}. ${remedies.changedOffsets}`));
   }

@@ -60,7 +60,9 @@ test.concurrent('a cutover and a rollback keep all records, and print the comman
     await mirror.copy();
     const copies = await mirror.to.records('orders');
     await mirror.source.admin.deleteRecords({ orders: { 0: range[0] } });
-    const command = new RegExp(`^orders-0: .*"tidelog delete-records orders:0 --before ${range[0]}" on the target`);
+    const command = new RegExp(
+      `^orders-0: .*"tidelog topics delete-records orders:0 --before ${range[0]}" on the target`,
+    );
     expect(await mirror.cutOver()).toEqual({ problems: [], warnings: lines(command) });
     expect(await mirror.to.records('orders')).toEqual(copies);
     expect(await mirror.verify()).toMatchObject({ problems: [], warnings: [] });

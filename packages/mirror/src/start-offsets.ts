@@ -26,7 +26,7 @@ export async function compareStartOffsets(
     const targetStart = must(targetStarts[topic]?.[partition]);
     // A compacted copy keeps its leading gap, which has no records.
     if (Math.max(targetStart, copy.firstOffset) < sourceStart) {
-      const command = `tidelog delete-records ${topic}:${partition} --before ${sourceStart}`;
+      const command = `tidelog topics delete-records ${topic}:${partition} --before ${sourceStart}`;
       const advice = deletionAdvice(command, targetSettingsOf(topic));
       warnings.push(copy.problemOf(`the target keeps records that the source has deleted. ${advice}`));
     }

@@ -35,7 +35,7 @@ async function runTest(code: string): Promise<void> {
 test('the recipe for TLS, SASL and ACLs passes as printed', async () => {
   const directory = fs.mkdtempSync(join(tmpdir(), 'tidelog-recipe-'));
   onTestFinished(() => fs.rmSync(directory, { recursive: true }));
-  const { program, args } = tidelogCommand('certs', 'dev', directory);
+  const { program, args } = tidelogCommand('security', 'certs', 'dev', directory);
   execFileSync(program, args);
   const code = codeAfter('../README.md', 'TLS, SASL and ACLs');
   await runTest(code.replaceAll(/'certs\/(.*?)'/g, (_, name: string) => JSON.stringify(join(directory, name))));

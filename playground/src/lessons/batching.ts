@@ -39,7 +39,7 @@ export const batching: Lesson = {
     'npx tidelog produce batched A1',
     'npx tidelog produce batched B1 B2 B3 B4',
     '# Compare the record counts of the batches.',
-    'npx tidelog dump-log data/broker-1/batched-0/*.log',
+    'npx tidelog debug dump-log data/broker-1/batched-0/*.log',
   ],
 };
 

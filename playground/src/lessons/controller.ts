@@ -47,10 +47,10 @@ export const controller: Lesson = {
     },
   ],
   commands: [
-    'npx tidelog quorum describe',
-    "leader=$(npx tidelog quorum describe | awk '/^Leader/ { print $2 }')",
+    'npx tidelog cluster quorum describe',
+    "leader=$(npx tidelog cluster quorum describe | awk '/^Leader/ { print $2 }')",
     'pkill -KILL -f "$PWD/data/broker-$leader/server.properties"',
-    'npx tidelog quorum describe --bootstrap-server localhost:9092,localhost:9094',
+    'npx tidelog cluster quorum describe --bootstrap-server localhost:9092,localhost:9094',
     '# Before the next lesson, restart the broker with the command that npm start has printed.',
   ],
 };

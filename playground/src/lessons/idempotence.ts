@@ -51,6 +51,6 @@ export const idempotence: Lesson = {
     'npx tidelog produce retried A1 --request-required-acks 1',
     'npx tidelog produce retried B1',
     '# Only B1 has the producer ID and sequence that identify a retry.',
-    'npx tidelog dump-log data/broker-1/retried-0/*.log',
+    'npx tidelog debug dump-log data/broker-1/retried-0/*.log',
   ],
 };

@@ -74,7 +74,7 @@ spec:
         # The command restores on the first controller only, and only once.
         - name: restore
           # The list of brokers is in the ConfigMap, so that scaling does not change the pod template.
-          command: [bash, -c, 'exec tidelog restore --brokers="$(cat /etc/tidelog/config/brokers)" "$@"', restore]
+          command: [bash, -c, 'exec tidelog backup restore --brokers="$(cat /etc/tidelog/config/brokers)" "$@"', restore]
           args:
             - --config=/etc/tidelog/config/$(POD_NAME).properties
             - --from-generation={{ .Values.remoteStorage.restore.generation }}

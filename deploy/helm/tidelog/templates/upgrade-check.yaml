@@ -71,8 +71,8 @@ spec:
               {{- if and $isServing (eq $operation "upgrade") }}
               echo 'Checking that the running nodes accept the new TLS and SASL settings'
               # Unlike the next command, this one needs a permission on the cluster.
-              tidelog users list --timeout 15s >/dev/null
-              features=$(tidelog features describe --timeout 15s)
+              tidelog security users list --timeout 15s >/dev/null
+              features=$(tidelog cluster features describe --timeout 15s)
               if grep -Eq '^ *remote.storage.version +[0-9]+ +[0-9]+ +[1-9]' <<<"$features" &&
                 ! grep -q '^remote.storage.url=' /etc/tidelog/config/server.properties && [[ -z $KAFKA_REMOTE_STORAGE_URL ]]; then
                 echo 'remoteStorage.url is required while the feature remote.storage.version is enabled. See docs/operate/upgrading.md.'

@@ -28,7 +28,7 @@ spec:
           containers:
             - name: verify
               # The settings can refer to a rack file, which only the nodes have.
-              command: [env, KAFKA_BROKER_RACK=unknown, tidelog, remote, verify, --config=/etc/tidelog/config/{{ $name }}-0.properties]
+              command: [env, KAFKA_BROKER_RACK=unknown, tidelog, backup, verify, --config=/etc/tidelog/config/{{ $name }}-0.properties]
               args: {{ toJson $verify.extraArgs }}
               {{- include "tidelog.container" (dict "root" . "pod" (print $name "-0")) | nindent 14 }}
               resources: {{- toYaml $verify.resources | nindent 16 }}

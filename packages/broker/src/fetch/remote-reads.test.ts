@@ -122,7 +122,7 @@ test('a missing object is a logged storage error for its offsets only', async ()
   expect(results.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.KAFKA_STORAGE_ERROR, 0, 0]);
   expect(error).toHaveBeenCalledWith(
     expect.objectContaining({ topic: 'orders', partition: 0, error: expect.stringContaining(must(segments[1]).key) }),
-    expect.stringContaining('tidelog remote verify'),
+    expect.stringContaining('tidelog backup verify'),
   );
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp: 2500 }] }];
   const response = await broker.request(ListOffsets, { replicaId: -1, isolationLevel: 0, topics });

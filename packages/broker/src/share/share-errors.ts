@@ -6,7 +6,8 @@ import type { Operation } from '@tidelog/security';
 import { authorizeGroup } from '../groups/group-authorization.ts';
 import type { GroupDeps } from '../groups/group-deps.ts';
 
-const disabled = 'Share groups are disabled. Enable them with: tidelog features upgrade --feature share.version=2';
+const disabled =
+  'Share groups are disabled. Enable them with: tidelog cluster features upgrade --feature share.version=2';
 
 const messages: ReadonlyMap<ErrorCode, string> = new Map([
   [ErrorCode.UNSUPPORTED_VERSION, disabled],

@@ -146,7 +146,7 @@ export class ShareStateSync {
       const message =
         `the share group's state reaches offset ${endOffsetOf(state)}, but the log ends at ${replica.logEndOffset}, ` +
         'so new records may be skipped. If its offset was altered by mistake, stop the consumers and run ' +
-        `"tidelog share-groups reset-offsets" with --to-offset ${resetTo} for this partition`;
+        `"tidelog groups reset-offsets" with --to-offset ${resetTo} for this partition`;
       log.write('warn', 'share-start', fieldsOf(this.#partition), message);
     }
     return true;

@@ -3,13 +3,7 @@ import { Kafka } from '@tidelog/client';
 import { must } from '@tidelog/base';
 import { alterBalancer, describeBalancer, diagnose, readReport } from '@tidelog/operations';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import type { Command } from 'commander';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { addBalancer } from '../commands/balancer.ts';
-import { addBrokers } from '../commands/brokers.ts';
-import { addCluster } from '../commands/cluster.ts';
-import { addReassign } from '../commands/reassign.ts';
-import { addTopics } from '../commands/topics.ts';
 import { examine } from '../doctor/examine.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
 
@@ -29,13 +23,9 @@ afterEach(() => {
 
 const eventually = <T>(read: () => T | Promise<T>) => expect.poll(read, { timeout: 90_000, interval: 200 });
 
-function addCommands(program: Command): void {
-  for (const add of [addBalancer, addBrokers, addCluster, addReassign, addTopics]) add(program);
-}
-
 /** Runs a command, and returns what was printed since the previous command ended. */
 async function run({ bootstrap }: TestCluster, line: string): Promise<string> {
-  await runCommand(addCommands, ...line.split(' '), '--bootstrap-server', bootstrap);
+  await runCommand(...line.split(' '), '--bootstrap-server', bootstrap);
   const output = printed.join('\n');
   printed = [];
   return output;
@@ -78,7 +68,7 @@ test('an interrupted drain continues, and the status commands and doctor show it
   await eventually(() => run(cluster, 'balancer status')).toContain('No replicas need to move.');
 
   const others = process.listeners('SIGINT');
-  const draining = run(cluster, 'brokers drain 3');
+  const draining = run(cluster, 'balancer drain 3');
   await eventually(() => isMoving(kafka)).toBe(true);
   must(process.listeners('SIGINT').find((listener) => !others.includes(listener)))('SIGINT');
   expect(await draining).toContain('The request remains, and the controller continues');
@@ -90,11 +80,11 @@ test('an interrupted drain continues, and the status commands and doctor show it
     expect.stringMatching(/^info .*\(drain\): 1 partition/),
   );
 
-  expect(await run(cluster, 'brokers drain 3 --no-wait')).toContain('has stored the request');
+  expect(await run(cluster, 'balancer drain 3 --no-wait')).toContain('has stored the request');
   expect(process.exitCode).toBe(undefined);
   await setRate(kafka, 1e9);
   await eventually(() => balancerFindings(cluster)).toEqual([
-    expect.stringMatching(/^info drained-broker: .*unregister --id 3.*--broker 3 --delete-config.*brokers rebalance/),
+    expect.stringMatching(/^info drained-broker: .*unregister --id 3.*cancel --drain 3.*balancer rebalance/),
   ]);
 });
 
@@ -116,11 +106,36 @@ test('a drain reports that its cordon was removed', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
   await createLargePartition(cluster, kafka);
-  const draining = run(cluster, 'brokers drain 3');
+  const draining = run(cluster, 'balancer drain 3');
   await eventually(() => isMoving(kafka)).toBe(true);
   await kafka.admin.incrementalAlterConfigs([{ resource: { broker: 3 }, configs: { 'cordoned.log.dirs': null } }]);
   expect(await draining).toBe('The request was canceled after 0 partitions had been reassigned.');
   expect(process.exitCode).toBe(1);
+});
+
+test('resume returns to the static mode or to --mode, and keeps the mode of a running balancer', async () => {
+  await using cluster = await createCluster({ brokers: 3 });
+  expect(await run(cluster, 'balancer pause')).toContain('resume --mode requested');
+  expect(await run(cluster, 'balancer status')).toContain('Mode: paused');
+  expect(await run(cluster, 'balancer resume')).toContain('balancer.mode=requested');
+  await run(cluster, 'balancer pause');
+  expect(await run(cluster, 'balancer resume --mode auto')).toContain('balancer.mode=auto');
+  expect(await run(cluster, 'balancer resume')).toContain('balancer.mode=auto');
+});
+
+test('resume fails if the static mode is paused', async () => {
+  await using cluster = await createCluster({ settings: { 'balancer.mode': 'paused' } });
+  await expect(run(cluster, 'balancer resume')).rejects.toThrow('specify --mode');
+});
+
+test('cancel --drain ends one drain and keeps the other', async () => {
+  await using cluster = await createCluster({ brokers: 3 });
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ orders: { assignment: [[2], [3]] } });
+  await run(cluster, 'balancer pause');
+  await run(cluster, 'balancer drain 2 3 --no-wait');
+  await run(cluster, 'balancer cancel --drain 3');
+  await eventually(() => describeBalancer(kafka.cluster)).toMatchObject({ drainingBrokers: [2] });
 });
 
 test('a drain that waits does not count its partitions as moved', async () => {
@@ -128,7 +143,7 @@ test('a drain that waits does not count its partitions as moved', async () => {
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { assignment: [[3], [3]] } });
   await setMode(kafka, 'paused');
-  const outcome: unknown = JSON.parse(await run(cluster, 'brokers drain 3 --stall-timeout 0 --json'));
+  const outcome: unknown = JSON.parse(await run(cluster, 'balancer drain 3 --stall-timeout 0 --json'));
   expect(outcome).toMatchObject({ state: 'blocked', moved: 0, left: 2 });
 });
 
@@ -144,15 +159,15 @@ test('the health reports omit paused moves, so that they do not count as stuck',
   expect(await isMoving(kafka)).toBe(true);
 });
 
-test('a rebalance reports its cancellation, and reassign cancel --all names the request', async () => {
+test('a rebalance reports its cancellation, and balancer cancel names the request', async () => {
   await using cluster = await createCluster({ brokers: 2 });
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { assignment: [[1], [1], [1], [1]] } });
   await setMode(kafka, 'paused');
-  const rebalancing = run(cluster, 'brokers rebalance');
+  const rebalancing = run(cluster, 'balancer rebalance');
   await eventually(() => describeBalancer(kafka.cluster)).toMatchObject({ isRebalanceRequested: true });
   await eventually(() => balancerFindings(cluster)).toEqual([expect.stringMatching(/^info balancer-paused/)]);
-  const output = (await Promise.all([run(cluster, 'reassign cancel --all'), rebalancing])).join('\n');
+  const output = (await Promise.all([run(cluster, 'balancer cancel'), rebalancing])).join('\n');
   expect(output).toContain('Canceled the request to rebalance the brokers.');
   expect(output).toContain('The request was canceled');
 });
@@ -162,8 +177,8 @@ test('a wait that needs an operator fails the command, and the request completes
   await using kafka = new Kafka(cluster.bootstrap);
   await kafka.admin.createTopics({ orders: { assignment: [[3]] } });
   await cluster.stop(3);
-  expect(await run(cluster, 'brokers drain 3 --dry-run')).toMatch(/drain \[no-leader\]: .* orders-0/);
-  expect(await run(cluster, 'brokers drain 3 --stall-timeout 0')).toMatch(/\[no-leader\].*The request remains/s);
+  expect(await run(cluster, 'balancer drain 3 --dry-run')).toMatch(/drain \[no-leader\]: .* orders-0/);
+  expect(await run(cluster, 'balancer drain 3 --stall-timeout 0')).toMatch(/\[no-leader\].*The request remains/s);
   expect(process.exitCode).toBe(1);
   await eventually(() => balancerFindings(cluster)).toEqual([
     expect.stringMatching(/^warning balancer-blocked: .*orders-0/),
@@ -181,7 +196,7 @@ test('doctor prints the drain command for a host with several brokers that stays
   await cluster.stop(5);
   await kafka.admin.incrementalAlterConfigs([{ resource: { broker: null }, configs: settings }]);
   await eventually(() => balancerFindings(cluster)).toContainEqual(
-    expect.stringMatching(/^warning balancer-blocked: .*"tidelog brokers drain 4 5"/),
+    expect.stringMatching(/^warning balancer-blocked: .*"tidelog balancer drain 4 5"/),
   );
 });
 

@@ -42,7 +42,7 @@ interface Intention {
   /** The causes of the moves and waits that the command shows. */
   readonly causes: readonly MoveCause[];
   readonly isPending: (status: BalancerStatus) => boolean;
-  /** Detects a cancellation other than `reassign cancel --all`, once the intention is no longer pending. */
+  /** Detects a cancellation other than `balancer cancel`, once the intention is no longer pending. */
   readonly wasCanceled?: (status: BalancerStatus) => boolean | Promise<boolean>;
   readonly warnings?: (status: BalancerStatus) => readonly Warning[] | Promise<readonly Warning[]>;
 }
@@ -60,7 +60,7 @@ interface Outcome {
 const pollIntervalMs = 500;
 /** The interval between progress lines if standard error is not a terminal. */
 const logIntervalMs = 10_000;
-const followUp = 'Follow it with "tidelog balancer status", or cancel it with "tidelog reassign cancel --all".';
+const followUp = 'Follow it with "tidelog balancer status", or cancel it with "tidelog balancer cancel".';
 
 export function withIntentionOptions(command: Command, examples: string): Command {
   const note =

@@ -3,8 +3,6 @@ import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addAcceptLoss } from './accept-loss.ts';
-import { addDoctor } from './doctor.ts';
 
 test('doctor prints the command that brings a truncated log online', async () => {
   await using nodes = await FormattedNodes.create(1);
@@ -19,14 +17,14 @@ test('doctor prints the command that brings a truncated log online', async () =>
   await nodes.start(1);
 
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  const printed = async (add: typeof addDoctor, ...args: readonly string[]): Promise<string> => {
+  const printed = async (...args: readonly string[]): Promise<string> => {
     log.mockClear();
-    await runCommand(add, ...args, '--bootstrap-server', nodes.brokerAddress(1));
+    await runCommand(...args, '--bootstrap-server', nodes.brokerAddress(1));
     process.exitCode = 0;
     return log.mock.calls.join('\n');
   };
-  const acceptLoss = (...args: readonly string[]) => printed(addAcceptLoss, 'accept-loss', ...args);
-  await expect.poll(() => printed(addDoctor, 'doctor')).toMatch(/tidelog\s+accept-loss\s+orders:0/);
+  const acceptLoss = (...args: readonly string[]) => printed('topics', 'accept-loss', ...args);
+  await expect.poll(() => printed('doctor')).toMatch(/tidelog\s+topics\s+accept-loss\s+orders:0/);
   await expect(acceptLoss('orders')).rejects.toThrow('expected <topic>:<partition>');
   expect(JSON.parse(await acceptLoss('orders:0', '--dry-run', '--json'))).toMatchObject({
     losses: [{ from: 1, to: 2 }],

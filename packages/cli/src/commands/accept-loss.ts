@@ -1,4 +1,4 @@
-/** `tidelog accept-loss`: lets a partition continue without the records that its last copy has lost. */
+/** `tidelog topics accept-loss`: lets a partition continue without the records that its last copy has lost. */
 import { acceptLoss } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { topicSpec } from '../groups/topic-specs.ts';
@@ -14,17 +14,17 @@ const examples = `
 The brokers read the whole partition, on disk and in the bucket. Replaced segments move to a stray directory.
 
 Examples:
-  tidelog accept-loss orders:3 --dry-run       print the offsets that partition 3 would lose
-  tidelog accept-loss orders:3                 continue without them
-  tidelog accept-loss __consumer_offsets:17    repair a partition of an internal topic`;
+  tidelog topics accept-loss orders:3 --dry-run       print the offsets that partition 3 would lose
+  tidelog topics accept-loss orders:3                 continue without them
+  tidelog topics accept-loss __consumer_offsets:17    repair a partition of an internal topic`;
 
 const repairs = {
   salvage: 'keeps the batches that are intact or backed up, and moves corrupt segments to a stray directory',
   skip: 'skips the missing or corrupt objects',
 };
 
-export function addAcceptLoss(program: Command): void {
-  const command = program
+export function addAcceptLoss(topics: Command): void {
+  const command = topics
     .command('accept-loss')
     .description('continue without the records that the last copy of a partition has lost')
     .argument('<topic:partition>', 'one partition, such as orders:3');

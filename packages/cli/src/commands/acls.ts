@@ -1,4 +1,4 @@
-/** `tidelog acls`: lists, creates and deletes access control lists, like kafka-acls. */
+/** `tidelog security acls`: lists, creates and deletes access control lists, like kafka-acls. */
 import type { Acl, AclFilter } from '@tidelog/client';
 import type { Command } from 'commander';
 import {
@@ -16,17 +16,17 @@ interface ListFlags extends CommonFlags, ResourceFlags {
   readonly principal: readonly string[];
 }
 
-export function addAcls(program: Command): void {
-  const acls = program.command('acls').description('list, create and delete ACLs');
+export function addAcls(security: Command): void {
+  const acls = security.command('acls').description('list, create and delete ACLs');
   withResources(acls.command('list').description('list ACLs'))
     .option('--principal <type:name>', 'list only the ACLs of this principal (repeatable)', collect, [])
-    .addHelpText('after', '\nExample:\n  tidelog acls list --topic orders --resource-pattern-type match')
+    .addHelpText('after', '\nExample:\n  tidelog security acls list --topic orders --resource-pattern-type match')
     .action((flags: ListFlags) => list(flags));
   withGrants(withResources(acls.command('create').description('create ACLs that allow or deny operations')))
     .addHelpText(
       'after',
-      '\nExamples:\n  tidelog acls create --allow-principal User:alice --operation Read --topic orders' +
-        '\n  tidelog acls create --allow-principal User:billing --consumer --topic orders --group billing',
+      '\nExamples:\n  tidelog security acls create --allow-principal User:alice --operation Read --topic orders' +
+        '\n  tidelog security acls create --allow-principal User:billing --consumer --topic orders --group billing',
     )
     .action((flags: CommonFlags & GrantFlags) => create(flags));
   withGrants(
@@ -37,7 +37,7 @@ export function addAcls(program: Command): void {
     .option('--force', 'accepted for compatibility; the command never prompts')
     .addHelpText(
       'after',
-      '\nExample:\n  tidelog acls delete --allow-principal User:alice --operation Read --topic orders',
+      '\nExample:\n  tidelog security acls delete --allow-principal User:alice --operation Read --topic orders',
     )
     .action((flags: CommonFlags & GrantFlags) => remove(flags));
 }

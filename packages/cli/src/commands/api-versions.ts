@@ -1,5 +1,5 @@
 /**
- * `tidelog api-versions`: lists the API versions that each broker supports, like kafka-broker-api-versions. An
+ * `tidelog debug api-versions`: lists the API versions that each broker supports, like kafka-broker-api-versions. An
  * unreachable broker is not an error, because health checks run this command from hosts that may be unable to reach the
  * advertised addresses.
  */
@@ -18,9 +18,9 @@ interface BrokerVersions {
   readonly apis: SupportedApis;
 }
 
-export function addApiVersions(program: Command): void {
+export function addApiVersions(debug: Command): void {
   withCommonOptions(
-    program.command('api-versions').description('list the API versions that each broker supports'),
+    debug.command('api-versions').description('list the API versions that each broker supports'),
   ).action((flags: CommonFlags) => withClient(flags, (kafka) => show(kafka, flags)));
 }
 

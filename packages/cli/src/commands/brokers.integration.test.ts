@@ -3,12 +3,6 @@ import { describeBalancer } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi, type Mock } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addBrokers } from './brokers.ts';
-import { addCluster } from './cluster.ts';
-import { addConfigs } from './configs.ts';
-import { addDoctor } from './doctor.ts';
-import { addReassign } from './reassign.ts';
-import { addTopics } from './topics.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -22,9 +16,9 @@ afterEach(() => {
 });
 
 /** Runs a command and returns everything that it printed. */
-async function run(add: Parameters<typeof runCommand>[0], ...args: readonly string[]): Promise<string> {
+async function run(...args: readonly string[]): Promise<string> {
   printed.mockClear();
-  await runCommand(add, ...args);
+  await runCommand(...args);
   return printed.mock.calls.map(([line]) => String(line)).join('\n');
 }
 
@@ -46,21 +40,21 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
   await startAll(nodes, 4);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
   const create = ['--partitions', '6', '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
-  await run(addTopics, 'topics', 'create', 'orders', ...create, ...at);
+  await run('topics', 'create', 'orders', ...create, ...at);
   await using kafka = new Kafka(nodes.brokerAddress(1));
   const records = Array.from({ length: 60 }, (_, i) => ({ key: String(i), value: `order ${i}` }));
   await kafka.producer().send('orders', records);
 
-  const { moves } = JSON.parse(await run(addBrokers, 'brokers', 'drain', '2', '--dry-run', '--json', ...at));
+  const { moves } = JSON.parse(await run('balancer', 'drain', '2', '--dry-run', '--json', ...at));
   expect(moves.length).toBeGreaterThan(0);
   for (const { from, to, cause } of moves) {
     expect([from.includes(2), to.includes(2), to.length, cause]).toEqual([true, false, 3, 'drain']);
   }
 
-  const output = await run(addBrokers, 'brokers', 'drain', '2', ...at);
+  const output = await run('balancer', 'drain', '2', ...at);
   expect(output).toContain('Broker 2 has no replicas left and is cordoned, so it will not be assigned new ones.');
   expect(output).toContain('tidelog cluster unregister --id 2');
-  await run(addTopics, 'topics', 'create', 'later', ...create, ...at);
+  await run('topics', 'create', 'later', ...create, ...at);
   const { cluster } = kafka;
   const placements = async (): Promise<unknown> => {
     await cluster.metadata.refreshAll();
@@ -68,32 +62,32 @@ test('draining moves all replicas off a broker, cordons it and loses no records'
     return partitions.map(({ replicas, inSyncReplicas }) => [replicas.includes(2), inSyncReplicas.length]);
   };
   await expect.poll(placements).toEqual(Array.from({ length: 12 }, () => [false, 3]));
-  expect(await run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
+  expect(await run('configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
 
   expect(await countOrders(kafka)).toBe(records.length);
-  await run(addCluster, 'cluster', 'unregister', '--id', '2', ...at);
-  expect(
-    await run(addConfigs, 'configs', 'describe', '--entity-type', 'brokers', '--entity-name', '1', ...at),
-  ).not.toContain('throttled');
+  await run('cluster', 'unregister', '--id', '2', ...at);
+  expect(await run('configs', 'describe', '--entity-type', 'brokers', '--entity-name', '1', ...at)).not.toContain(
+    'throttled',
+  );
 });
 
 test('drain fails without changes if too few brokers remain or the broker is unknown', async () => {
   await using nodes = await FormattedNodes.create(2, onRequest);
   const [, second] = await startAll(nodes, 2);
   const at = ['--bootstrap-server', nodes.brokerAddress(1)];
-  await run(addTopics, 'topics', 'create', 'orders', '--replication-factor', '2', ...at);
+  await run('topics', 'create', 'orders', '--replication-factor', '2', ...at);
   const tooFewBrokers = /no partitions were reassigned:.*\[too-few-brokers\].* orders-0/s;
-  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(tooFewBrokers);
-  await expect(run(addBrokers, 'brokers', 'drain', '7', ...at)).rejects.toThrow('Broker 7 is unknown');
+  await expect(run('balancer', 'drain', '2', ...at)).rejects.toThrow(tooFewBrokers);
+  await expect(run('balancer', 'drain', '7', ...at)).rejects.toThrow('Broker 7 is unknown');
   // A broker with replicas is known even if the cluster does not list it.
   await second?.stop();
   await using kafka = new Kafka(nodes.brokerAddress(1));
   await kafka.admin.unregisterBroker(2);
-  await expect(run(addBrokers, 'brokers', 'drain', '2', ...at)).rejects.toThrow(tooFewBrokers);
+  await expect(run('balancer', 'drain', '2', ...at)).rejects.toThrow(tooFewBrokers);
   expect(await describeBalancer(kafka.cluster)).toMatchObject({ drainingBrokers: [] });
 });
 
-test('a cluster grows from one broker to three with topics alter and brokers rebalance', async () => {
+test('a cluster grows from one broker to three with topics alter and balancer rebalance', async () => {
   await using nodes = await FormattedNodes.create(3, {
     ...onRequest,
     'offsets.topic.replication.factor': 1,
@@ -109,7 +103,7 @@ test('a cluster grows from one broker to three with topics alter and brokers reb
   );
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: 'earliest' });
   const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 60_000 });
-  const doctor = () => run(addDoctor, 'doctor', '--json', ...at);
+  const doctor = () => run('doctor', '--json', ...at);
   const addBroker = async (id: number): Promise<void> => {
     await nodes.format(id, '--no-initial-controllers');
     await nodes.start(id);
@@ -125,27 +119,25 @@ test('a cluster grows from one broker to three with topics alter and brokers reb
   };
 
   await addBroker(2);
-  expect(await run(addTopics, 'topics', 'alter', '--all', '-r', '2', ...at)).toBe(
-    '2 topics now have replication factor 2.',
-  );
+  expect(await run('topics', 'alter', '--all', '-r', '2', ...at)).toBe('2 topics now have replication factor 2.');
   await addBroker(3);
-  expect(await run(addBrokers, 'brokers', 'rebalance', '--dry-run', ...at)).toContain('copy 6 replicas');
+  expect(await run('balancer', 'rebalance', '--dry-run', ...at)).toContain('copy 6 replicas');
   expect((await loads())[2]).toBe('leads 0 of 0');
-  await run(addBrokers, 'brokers', 'rebalance', ...at);
+  await run('balancer', 'rebalance', ...at);
   await eventually(loads).toEqual(['leads 3 of 6', 'leads 3 of 6', 'leads 3 of 6']);
   await eventually(doctor).not.toContain('empty-broker');
-  expect(await run(addBrokers, 'brokers', 'rebalance', ...at)).toContain('; 0 partitions reassigned');
+  expect(await run('balancer', 'rebalance', ...at)).toContain('; 0 partitions reassigned');
 
-  await run(addTopics, 'topics', 'alter', '--all', '-r', '1', ...at);
+  await run('topics', 'alter', '--all', '-r', '1', ...at);
   await eventually(loads).toEqual(['leads 3 of 3', 'leads 3 of 3', 'leads 3 of 3']);
-  await eventually(() => run(addConfigs, 'configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
-  await eventually(() => run(addConfigs, 'configs', 'describe', '--broker', '1', ...at)).not.toContain('throttled');
+  await eventually(() => run('configs', 'describe', '--topic', 'orders', ...at)).not.toContain('throttled');
+  await eventually(() => run('configs', 'describe', '--broker', '1', ...at)).not.toContain('throttled');
   expect(await countOrders(kafka)).toBe(60);
-  await expect(run(addTopics, 'topics', 'alter', 'odrers', '-r', '2', ...at)).rejects.toThrow('odrers does not exist');
-  await expect(run(addTopics, 'topics', 'alter', 'orders', '-r', '0', ...at)).rejects.toThrow('expected at least 1');
+  await expect(run('topics', 'alter', 'odrers', '-r', '2', ...at)).rejects.toThrow('odrers does not exist');
+  await expect(run('topics', 'alter', 'orders', '-r', '0', ...at)).rejects.toThrow('expected at least 1');
 });
 
-test('reassign cancel --all cancels every reassignment and keeps only wildcard throttles', async () => {
+test('balancer cancel cancels every reassignment and keeps only wildcard throttles', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await cluster.stop(3);
   await using kafka = new Kafka(cluster.bootstrap);
@@ -153,7 +145,7 @@ test('reassign cancel --all cancels every reassignment and keeps only wildcard t
   const topicWith = (throttled: string) => ({ assignment: [[1]], config: { [key]: throttled } });
   await kafka.admin.createTopics({ orders: topicWith('0:3'), logs: topicWith('*') });
   await kafka.admin.alterPartitionReassignments({ orders: { 0: [3] } });
-  const output = await run(addReassign, 'reassign', 'cancel', '--all', '--bootstrap-server', cluster.bootstrap);
+  const output = await run('balancer', 'cancel', '--bootstrap-server', cluster.bootstrap);
   expect(output).toBe('orders-0: reassignment canceled.');
   const throttleOf = async (topic: string) => (await kafka.admin.describeConfig({ topic }))[key]?.value;
   await expect.poll(() => Promise.all(['orders', 'logs'].map(throttleOf)), { timeout: 60_000 }).toEqual(['', '*']);
@@ -178,6 +170,6 @@ async function startDenyingAlter(nodes: FormattedNodes): Promise<void> {
 test('drain is denied without the Alter permission on the cluster', async () => {
   await using nodes = await FormattedNodes.create(1);
   await startDenyingAlter(nodes);
-  const done = run(addBrokers, 'brokers', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
+  const done = run('balancer', 'drain', '1', '--bootstrap-server', nodes.brokerAddress(1));
   await expect(done).rejects.toThrow('CLUSTER_AUTHORIZATION_FAILED');
 });

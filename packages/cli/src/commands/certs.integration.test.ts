@@ -4,24 +4,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { collectProperties } from '@tidelog/config';
 import { tlsOfProperties } from '@tidelog/security';
-import { Command } from 'commander';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addCerts } from './certs.ts';
 
 // Key generation can be very slow on a busy machine.
 const timeoutMs = 600_000;
 
 test(
-  'certs dev creates a CA, a node certificate and client certificates, and reuses the CA',
+  'security certs dev creates a CA, a node certificate and client certificates, and reuses the CA',
   async () => {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
     const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
     const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
     const run = async (...args: readonly string[]): Promise<void> => {
-      const program = new Command();
-      addCerts(program);
-      await program.parseAsync(['certs', 'dev', directory, ...args], { from: 'user' });
+      await runCommand('security', 'certs', 'dev', directory, ...args);
     };
     try {
       await run('--host', 'kafka.example');
@@ -47,7 +43,7 @@ test(
 test.each(['ca', 'Node', 'server'])('--user %s is rejected because it would overwrite another file', async (user) => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-certs-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  await expect(runCommand(addCerts, 'certs', 'dev', directory, '--user', user)).rejects.toThrow(
+  await expect(runCommand('security', 'certs', 'dev', directory, '--user', user)).rejects.toThrow(
     'choose a different name',
   );
 });

@@ -1,6 +1,7 @@
 /**
- * `tidelog certs dev`: creates a development certificate authority (CA), and certificates and properties files for a
- * node and a client. Later runs reuse the CA to add a client or to reissue the node certificate for other host names.
+ * `tidelog security certs dev`: creates a development certificate authority (CA), and certificates and properties files
+ * for a node and a client. Later runs reuse the CA to add a client or to reissue the node certificate for other host
+ * names.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -15,8 +16,8 @@ interface DevFlags {
   readonly days: string;
 }
 
-export function addCerts(program: Command): void {
-  const certs = program.command('certs').description('generate TLS certificates for development');
+export function addCerts(security: Command): void {
+  const certs = security.command('certs').description('generate TLS certificates for development');
   certs
     .command('dev')
     .description('create a CA, and certificates and properties files for a node and a client')
@@ -26,7 +27,8 @@ export function addCerts(program: Command): void {
     .option('--days <days>', 'validity period, in days or as a duration such as 12h', days, '365')
     .addHelpText(
       'after',
-      '\nExamples:\n  tidelog certs dev\n  tidelog certs dev --user alice      # another client, signed by the same CA',
+      '\nExamples:\n  tidelog security certs dev\n' +
+        '  tidelog security certs dev --user alice      # another client, signed by the same CA',
     )
     .action(createCertificates);
 }

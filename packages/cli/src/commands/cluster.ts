@@ -1,12 +1,14 @@
 /** `tidelog cluster`: describes a cluster and unregisters nodes, like kafka-cluster, and grows it. */
-import { KafkaError, type ClusterDescription, type Kafka } from '@tidelog/client';
+import { KafkaError, type Kafka } from '@tidelog/client';
 import { addressText } from '@tidelog/base';
 import { readReport } from '@tidelog/operations';
 import type { Command } from 'commander';
 import { printOutcome, runIntention, withIntentionOptions, type IntentionFlags } from '../balancer/run-intention.ts';
-import { noRetry } from '../support/admin.ts';
+import { describeCluster } from '../support/admin.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printDone, printJson, printTable } from '../support/output.ts';
+import { addFeatures } from './features.ts';
+import { addQuorum } from './quorum.ts';
 
 interface GrowFlags extends IntentionFlags {
   readonly replicationFactor: string;
@@ -17,7 +19,9 @@ const growExamples = `
   tidelog cluster grow              after a single node has been joined by two others`;
 
 export function addCluster(program: Command): void {
-  const cluster = program.command('cluster').description('describe and grow the cluster, and unregister nodes');
+  const cluster = program
+    .command('cluster')
+    .description('describe and grow the cluster, and manage its nodes, quorum and feature levels');
   withCommonOptions(cluster.command('id').description('print the cluster ID')).action((flags: CommonFlags) =>
     withClient(flags, async (kafka) => {
       const { clusterId } = await describeCluster(kafka);
@@ -45,10 +49,8 @@ export function addCluster(program: Command): void {
         printDone(`Controller ${flags.id} is no longer registered.`, flags);
       }),
     );
-}
-
-export function describeCluster({ admin }: Kafka): Promise<ClusterDescription> {
-  return admin.describeCluster({ includeFencedBrokers: true, ...noRetry });
+  addQuorum(cluster);
+  addFeatures(cluster);
 }
 
 export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<void> {

@@ -2,8 +2,6 @@ import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addConfigs } from './configs.ts';
-import { addTopics } from './topics.ts';
 
 test('configs accepts a topic as a positional argument, and an unknown topic is reported', async () => {
   await using cluster = await createCluster();
@@ -11,14 +9,14 @@ test('configs accepts a topic as a positional argument, and an unknown topic is 
   await kafka.admin.createTopics({ orders: {} });
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   const at = ['--bootstrap-server', cluster.bootstrapBrokers.join(',')];
-  await runCommand(addConfigs, 'configs', 'alter', 'orders', '--add-config', 'retention.ms=1000', ...at);
-  await runCommand(addConfigs, 'configs', 'describe', 'orders', '--json', ...at);
+  await runCommand('configs', 'alter', 'orders', '--add-config', 'retention.ms=1000', ...at);
+  await runCommand('configs', 'describe', 'orders', '--json', ...at);
   expect(log.mock.lastCall?.[0]).toContain('"retention.ms"');
-  const deleteKey = (...args: string[]) => runCommand(addConfigs, 'configs', 'alter', ...args, ...at);
+  const deleteKey = (...args: string[]) => runCommand('configs', 'alter', ...args, ...at);
   await expect(deleteKey('orders', '--delete-config', 'nope')).rejects.toThrow('invalid --delete-config "nope"');
   await deleteKey('orders', '--delete-config', 'retention.ms,segment.ms');
   await deleteKey('--entity-type', 'brokers', '--entity-default', '--delete-config', 'log.retention.ms');
-  const misspelt = runCommand(addTopics, 'topics', 'describe', 'ordres', ...at);
+  const misspelt = runCommand('topics', 'describe', 'ordres', ...at);
   await expect(misspelt).rejects.toThrow('topic ordres does not exist; run "tidelog topics list"');
 });
 
@@ -27,9 +25,9 @@ test('configs alter and topics create warn about settings that have no effect', 
   using _log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   const at = ['--bootstrap-server', cluster.bootstrap];
-  await runCommand(addTopics, 'topics', 'create', 'orders', '--config', 'preallocate=true,retention.ms=5', ...at);
+  await runCommand('topics', 'create', 'orders', '--config', 'preallocate=true,retention.ms=5', ...at);
   const change = ['--add-config', 'num.io.threads=9,unclean.leader.election.enable=true'];
-  await runCommand(addConfigs, 'configs', 'alter', '--entity-type', 'brokers', '--entity-default', ...change, ...at);
+  await runCommand('configs', 'alter', '--entity-type', 'brokers', '--entity-default', ...change, ...at);
   expect(error.mock.calls.flat()).toEqual([
     'warning: Tidelog ignores preallocate because segment files are not preallocated',
     'warning: Tidelog ignores num.io.threads because Tidelog runs on a single event loop',
@@ -43,5 +41,5 @@ test.each([
 ])('an empty or ambiguous broker name does not alter the cluster-wide default: %j', async (entity, message) => {
   await using cluster = await createCluster();
   const change = ['--add-config', 'log.retention.ms=1', '--bootstrap-server', cluster.bootstrap];
-  await expect(runCommand(addConfigs, 'configs', 'alter', ...entity, ...change)).rejects.toThrow(message);
+  await expect(runCommand('configs', 'alter', ...entity, ...change)).rejects.toThrow(message);
 });

@@ -5,7 +5,6 @@ import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { translateKafkaTool } from '../kafka-tools.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addConsume } from './consume.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -64,7 +63,7 @@ async function run(
   process.stdout.isTTY = isTerminal;
   vi.stubEnv('SCHEMA_REGISTRY_URL', registry);
   try {
-    await runCommand(addConsume, ...translateKafkaTool([...line.split(' '), '--bootstrap-server', cluster.bootstrap]));
+    await runCommand(...translateKafkaTool([...line.split(' '), '--bootstrap-server', cluster.bootstrap]));
   } finally {
     process.stdout.isTTY = isTTY;
     vi.unstubAllEnvs();

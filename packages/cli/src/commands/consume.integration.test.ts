@@ -3,7 +3,6 @@ import { pause } from '@tidelog/base/testing';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addConsume } from './consume.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -30,7 +29,7 @@ async function consumed(line: string, readMs = 0): Promise<Buffer> {
     void pause(readMs).then(() => process.stdout.emit('drain'));
     return false;
   });
-  await runCommand(addConsume, 'consume', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  await runCommand('consume', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
   return Buffer.concat(pieces);
 }
 

@@ -6,8 +6,6 @@ import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { translateKafkaTool } from '../kafka-tools.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addConfigs } from './configs.ts';
-import { addQueues } from './queues.ts';
 
 const dayMs = 86_400_000;
 const patiently = { timeout: 60_000 };
@@ -44,8 +42,7 @@ async function run(line: string, response?: string): Promise<string> {
   using _log = vi.spyOn(console, 'log').mockImplementation((text: string) => void lines.push(text));
   using _error = vi.spyOn(console, 'error').mockImplementation((text: string) => void lines.push(text));
   const args = translateKafkaTool([...line.split(' '), '--bootstrap-server', cluster.bootstrap]);
-  const addCommand = line.startsWith('queues') ? addQueues : addConfigs;
-  await runCommand(addCommand, ...args).catch((error: unknown) => lines.push(errorMessage(error)));
+  await runCommand(...args).catch((error: unknown) => lines.push(errorMessage(error)));
   // A notice about a slow request depends on the machine's load.
   return lines.filter((text) => !/^\W*(Still )?waiting/i.test(text)).join('\n');
 }

@@ -2,11 +2,8 @@ import { Readable } from 'node:stream';
 import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import type { Command } from 'commander';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addQueues } from './queues.ts';
-import { addTopics } from './topics.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -22,8 +19,7 @@ afterAll(async () => {
 async function run(line: string): Promise<string> {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   using _ = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  const add = (program: Command): void => [addTopics, addQueues].forEach((one) => one(program));
-  await runCommand(add, ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  await runCommand(...line.split(' '), '--bootstrap-server', cluster.bootstrap);
   return log.mock.calls.flat().join('\n');
 }
 

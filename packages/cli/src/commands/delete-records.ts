@@ -1,4 +1,4 @@
-/** `tidelog delete-records`: deletes the records before a given offset, like kafka-delete-records. */
+/** `tidelog topics delete-records`: deletes the records before a given offset, like kafka-delete-records. */
 import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import type { Command } from 'commander';
 import { partitionsOf } from '../groups/topic-specs.ts';
@@ -13,12 +13,14 @@ interface DeleteFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog delete-records orders:0 --before 1000     delete offsets 0 to 999 of partition 0
-  tidelog delete-records orders --before end        delete all records of the topic
-  tidelog delete-records --offset-json-file file    {"partitions":[{"topic":"orders","partition":0,"offset":1000}]}`;
+  tidelog topics delete-records orders:0 --before 1000     delete offsets 0 to 999 of partition 0
+  tidelog topics delete-records orders --before end        delete all records of the topic
+  tidelog topics delete-records --offset-json-file file
 
-export function addDeleteRecords(program: Command): void {
-  const command = program
+File format: {"partitions":[{"topic":"orders","partition":0,"offset":1000}]}`;
+
+export function addDeleteRecords(topics: Command): void {
+  const command = topics
     .command('delete-records')
     .description('permanently delete the records before an offset')
     .argument('[topics...]', 'topics or partitions, such as orders or orders:0,1');

@@ -4,8 +4,6 @@ import { Kafka, partitionName } from '@tidelog/client';
 import { must } from '@tidelog/base';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addDisks } from './disks.ts';
-import { addReassign } from './reassign.ts';
 
 const rateKey = 'replica.alter.log.dirs.io.max.bytes.per.second';
 let nodes: FormattedNodes;
@@ -31,10 +29,10 @@ afterAll(async () => {
   await nodes[Symbol.asyncDispose]();
 });
 
-async function run(add: typeof addDisks, ...args: readonly string[]): Promise<string> {
+async function run(...args: readonly string[]): Promise<string> {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   using _progress = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  await runCommand(add, ...args, '--bootstrap-server', nodes.brokerAddress(1));
+  await runCommand(...args, '--bootstrap-server', nodes.brokerAddress(1));
   process.exitCode = undefined;
   return log.mock.calls.join('\n');
 }
@@ -58,24 +56,21 @@ test('move relocates a topic while it is written to, and the original files are 
     while (!moved.signal.aborted) offsets.push((await producer.send('orders', { partition: 0, value: 'y' })).offset);
     return offsets;
   })();
-  for (const path of [b, a]) await run(addDisks, 'disks', 'move', 'orders', '--broker', '1', '--to', path);
+  for (const path of [b, a]) await run('disks', 'move', 'orders', '--broker', '1', '--to', path);
   moved.abort();
   const offsets = await producing;
   expect(offsets).toEqual(offsets.map((_, i) => i + 1));
   expect(await replicas()).toEqual([['orders-0', 'orders-1'], []]);
   // The broker deletes the originals only after the controller has recorded the new directories.
   await expect.poll(() => [onDisk(a).sort(), onDisk(b)]).toEqual([['orders-0', 'orders-1'], []]);
-  await expect(run(addDisks, 'disks', 'move', 'orders-7', '--broker', '1', '--to', b)).rejects.toThrow(
-    'no replica of orders-7',
-  );
+  await expect(run('disks', 'move', 'orders-7', '--broker', '1', '--to', b)).rejects.toThrow('no replica of orders-7');
   const unknown = kafka.admin.alterReplicaLogDirs([{ topic: 'orders', partition: 0, brokerId: 1, path: '/nowhere' }]);
   await expect(unknown).rejects.toMatchObject({ code: 'LOG_DIR_NOT_FOUND' });
 });
 
 test('a reassignment file moves a replica; the throttled move can be verified, canceled and rolled back', async () => {
   const file = join(nodes.directory, 'move.json');
-  const reassign = (action: string): Promise<string> =>
-    run(addReassign, 'reassign', action, '--reassignment-json-file', file);
+  const reassign = (action: string): Promise<string> => run('reassign', action, '--reassignment-json-file', file);
   const throttle = (value: number | null) =>
     kafka.admin.incrementalAlterConfigs([{ resource: { broker: 1 }, configs: { [rateKey]: value } }]);
   writeFileSync(
@@ -98,13 +93,11 @@ test('a reassignment file moves a replica; the throttled move can be verified, c
 });
 
 test('empty cordons a directory, moves its replicas and removes its throttle', async () => {
-  await run(addDisks, 'disks', 'empty', a, '--broker', '1', '--dry-run');
+  await run('disks', 'empty', a, '--broker', '1', '--dry-run');
   expect((await replicas())[0]).toHaveLength(2);
-  expect(await run(addDisks, 'disks', 'empty', a, '--broker', '1', '--throttle', '10MB')).toContain(
-    'has no replicas left',
-  );
+  expect(await run('disks', 'empty', a, '--broker', '1', '--throttle', '10MB')).toContain('has no replicas left');
   await expect.poll(rate).toBeUndefined();
   await kafka.admin.createTopics({ payments: { partitions: 1 } });
   await expect.poll(replicas).toEqual([[], ['orders-0', 'orders-1', 'payments-0']]);
-  await expect(run(addDisks, 'disks', 'empty', b, '--broker', '1')).rejects.toThrow('no other log directory');
+  await expect(run('disks', 'empty', b, '--broker', '1')).rejects.toThrow('no other log directory');
 });

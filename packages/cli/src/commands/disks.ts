@@ -1,4 +1,4 @@
-/** `tidelog disks`: moves replicas between the log directories of a broker, and empties a directory. */
+/** `tidelog disks`: lists the log directories of the brokers, moves replicas between them, and empties one. */
 import { partitionName, type Kafka } from '@tidelog/client';
 import { bytesText } from '@tidelog/base';
 import type { Command } from 'commander';
@@ -8,6 +8,7 @@ import { cordonedKey, requireCordoning } from '../drain/cordon.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { byteCount } from '../support/units.ts';
+import { addLogDirs } from './log-dirs.ts';
 
 interface DiskFlags extends CommonFlags {
   readonly broker: string;
@@ -20,13 +21,14 @@ Examples:
   tidelog disks move orders-0 payments --broker 1 --to /data/disk2
   tidelog disks empty /data/disk1 --broker 1 --throttle 50MB
 
-"tidelog log-dirs" lists the directories. Moves continue if the command is interrupted.`;
+"tidelog disks list" lists the directories. Moves continue if the command is interrupted.`;
 
 export function addDisks(program: Command): void {
   const disks = program
     .command('disks')
-    .description("move replicas between a broker's log directories")
+    .description('show disk usage, and move replicas between log directories')
     .addHelpText('after', examples);
+  addLogDirs(disks);
   withMoveOptions(disks.command('move <topic-or-partition...>').description('move replicas to a log directory'))
     .requiredOption('--to <path>', 'the destination, one of log.dirs; the current directory cancels a move')
     .action((names: string[], flags: DiskFlags & { to: string }) =>

@@ -7,8 +7,6 @@ import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, test, vi } from 'vitest';
 import { adminToken, BreakableCluster } from '../testing/breakable-cluster.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addDoctor } from './doctor.ts';
-import { addRemote } from './remote.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -23,7 +21,7 @@ async function portOf(server: Server): Promise<number> {
 async function findings(addresses: string, ...more: readonly string[]): Promise<string> {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   log.mockClear();
-  await runCommand(addDoctor, 'doctor', '--timeout', '30000', '--bootstrap-server', addresses, ...more);
+  await runCommand('doctor', '--timeout', '30000', '--bootstrap-server', addresses, ...more);
   return log.mock.calls.map(([line]) => String(line)).join('\n');
 }
 
@@ -109,7 +107,7 @@ test('doctor reports a missing quorum for a broker that waits for it at startup'
     .toMatch(/has not received the cluster metadata[^]*Start the controllers/);
 });
 
-test('doctor, remote status and the console show the backup checkpoint and the size per tier', async () => {
+test('doctor, backup status and the console show the backup checkpoint and the size per tier', async () => {
   const settings = { 'remote.storage.url': 's3://backups/test', 'remote.upload.check.interval.ms': 20 };
   await using cluster = await BreakableCluster.start({ settings: () => settings });
   const { port, adminPort } = cluster.node(1);
@@ -124,7 +122,7 @@ test('doctor, remote status and the console show the backup checkpoint and the s
   await poll(() => findings(`127.0.0.1:${port}`)).toMatch(total);
   await poll(async () => {
     const log = vi.spyOn(console, 'log').mockClear();
-    await runCommand(addRemote, 'remote', 'status', '--bootstrap-server', `127.0.0.1:${port}`);
+    await runCommand('backup', 'status', '--bootstrap-server', `127.0.0.1:${port}`);
     return log.mock.calls.join('\n');
   }).toMatch(total);
 

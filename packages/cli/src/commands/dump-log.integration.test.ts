@@ -1,10 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Command } from 'commander';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addDumpLog } from './dump-log.ts';
 
 test('every error in a large index is reported', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-dump-'));
@@ -22,18 +20,16 @@ test('every error in a large index is reported', async () => {
   const entries = 600_000;
   const path = join(directory, `${'0'.repeat(20)}.index`);
   writeFileSync(path, Buffer.alloc(entries * 8, 1));
-  const program = new Command();
-  addDumpLog(program);
-  await program.parseAsync(['dump-log', '--index-sanity-check', path], { from: 'user' });
+  await runCommand('debug', 'dump-log', '--index-sanity-check', path);
   expect([reported, process.exitCode]).toEqual([entries - 1, 1]);
 });
 
 test('a directory without log files is an error', async () => {
-  await expect(runCommand(addDumpLog, 'dump-log', import.meta.dirname)).rejects.toThrow('no log files found');
+  await expect(runCommand('debug', 'dump-log', import.meta.dirname)).rejects.toThrow('no log files found');
 });
 
 test('a non-numeric --max-bytes is rejected', async () => {
   using _ = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const dumped = runCommand(addDumpLog, 'dump-log', '--max-bytes', '1MB', import.meta.dirname);
+  const dumped = runCommand('debug', 'dump-log', '--max-bytes', '1MB', import.meta.dirname);
   await expect(dumped).rejects.toThrow('whole number');
 });

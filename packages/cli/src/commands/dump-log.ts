@@ -1,6 +1,6 @@
 /**
- * `tidelog dump-log`: the equivalent of kafka-dump-log, for files written by Tidelog or Apache Kafka. It is read-only
- * and needs no broker. If it finds problems, it prints them to standard error and exits with code 1.
+ * `tidelog debug dump-log`: the equivalent of kafka-dump-log, for files written by Tidelog or Apache Kafka. It is
+ * read-only and needs no broker. If it finds problems, it prints them to standard error and exits with code 1.
  *
  * It can decode Tidelog's metadata records (protobuf) but not Apache Kafka's. It decodes KIP-595 control records from
  * both systems, because their format is the same.
@@ -46,8 +46,8 @@ interface Dump {
 
 const metadataDirectory = `${metadataTopic}-0`;
 
-export function addDumpLog(program: Command): void {
-  program
+export function addDumpLog(debug: Command): void {
+  debug
     .command('dump-log')
     .description('print and verify log segments, indexes, producer snapshots and checkpoints')
     .argument('[files...]', 'files or partition directories to dump')
@@ -68,13 +68,16 @@ export function addDumpLog(program: Command): void {
       String(Number.MAX_SAFE_INTEGER),
     )
     .option('--json', 'print one JSON object per batch, record or entry, and a summary per file')
-    .addHelpText('after', '\nExample:\n  tidelog dump-log --deep-iteration data/orders-0/00000000000000000000.log')
+    .addHelpText(
+      'after',
+      '\nExample:\n  tidelog debug dump-log --deep-iteration data/orders-0/00000000000000000000.log',
+    )
     .action(run);
 }
 
 async function run(names: readonly string[], flags: Flags): Promise<void> {
   const paths = [...names, ...(flags.files?.split(',') ?? [])];
-  if (paths.length === 0) throw new Error('no files specified. Example: tidelog dump-log data/broker-1/hello-0');
+  if (paths.length === 0) throw new Error('no files specified. Example: tidelog debug dump-log data/broker-1/hello-0');
   const dump: Dump = { disk: createNodeWorld().disk, flags, output: new LineOutput(), problems: [] };
   const files = filesOf(dump.disk, paths);
   if (files.length === 0) throw new Error(`no log files found in ${paths.join(', ')}: specify a partition directory`);

@@ -1,6 +1,6 @@
 /**
- * `tidelog features`: describes, upgrades and downgrades feature levels, like kafka-features. All changes of one
- * command are applied atomically.
+ * `tidelog cluster features`: describes, upgrades and downgrades feature levels, like kafka-features. All changes of
+ * one command are applied atomically.
  */
 import type { Kafka, UpdateFeaturesOptions } from '@tidelog/client';
 import type { Command } from 'commander';
@@ -16,13 +16,13 @@ interface ChangeFlags extends CommonFlags {
   readonly dryRun?: boolean;
 }
 
-export function addFeatures(program: Command): void {
-  const features = program.command('features').description('describe, upgrade and downgrade feature levels');
+export function addFeatures(cluster: Command): void {
+  const features = cluster.command('features').description('describe, upgrade and downgrade feature levels');
   withCommonOptions(features.command('describe').description('show the supported and finalized feature levels')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => describe(kafka, flags)),
   );
   withChangeOptions(features.command('upgrade').description('upgrade feature levels'))
-    .addHelpText('after', '\nExample:\n  tidelog features upgrade --release-version 4.4')
+    .addHelpText('after', '\nExample:\n  tidelog cluster features upgrade --release-version 4.4')
     .action((flags: ChangeFlags) => change(flags, neededLevels(flags), undefined));
   withChangeOptions(features.command('downgrade').description('downgrade feature levels'))
     .option('--unsafe', 'allow a downgrade that may lose metadata')

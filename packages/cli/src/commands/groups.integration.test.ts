@@ -2,8 +2,6 @@ import { Kafka } from '@tidelog/client';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addGroups } from './groups.ts';
-import { addOffsets } from './offsets.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -20,7 +18,7 @@ afterAll(async () => {
 
 async function run(line: string): Promise<void> {
   using _ = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runCommand(addGroups, 'groups', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  await runCommand('groups', ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
 }
 
 test.each(['--to-datetime 1970-01-01T00:00:00+01:00', '--by-duration P99999D'])(
@@ -61,14 +59,14 @@ test.each([
 });
 
 test.each([
-  [addGroups, 'groups describe described nope', /described +orders +0/],
-  [addOffsets, 'offsets orders nope', /orders:0:3/],
-])('an unknown name does not suppress the other results: %#', async (add, line, result) => {
+  ['groups describe described nope', /described +orders +0/],
+  ['topics offsets orders nope', /orders:0:3/],
+])('an unknown name does not suppress the other results: %#', async (line, result) => {
   await kafka.admin.alterConsumerGroupOffsets('described', { orders: 'earliest' });
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   onTestFinished(() => void (process.exitCode = undefined));
-  await runCommand(add, ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+  await runCommand(...line.split(' '), '--bootstrap-server', cluster.bootstrap);
   expect(log.mock.calls.join('\n')).toMatch(result);
   expect(error.mock.calls.join('\n')).toContain('nope');
   expect(process.exitCode).toBe(1);

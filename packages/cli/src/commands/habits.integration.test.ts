@@ -4,17 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka } from '@tidelog/client';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import type { Command } from 'commander';
+import { Command } from 'commander';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { coordinatorsOf } from '../groups/describe-groups.ts';
 import { withCommonOptions } from '../support/common-options.ts';
 import { profileFile } from '../support/profiles.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addConsume } from './consume.ts';
-import { addGroups } from './groups.ts';
-import { addOffsets } from './offsets.ts';
-import { addProfile } from './profile.ts';
-import { addTopics } from './topics.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'tidelog-profiles-'));
 let cluster: TestCluster;
@@ -40,7 +35,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true });
 });
 
-async function printed(add: (program: Command) => void, ...args: readonly string[]): Promise<string> {
+async function printed(...args: readonly string[]): Promise<string> {
   const lines: string[] = [];
   using _log = vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line));
   using _error = vi.spyOn(console, 'error').mockImplementation((line: string) => void lines.push(line));
@@ -49,52 +44,50 @@ async function printed(add: (program: Command) => void, ...args: readonly string
     for (const done of rest) if (typeof done === 'function') done();
     return true;
   });
-  await runCommand(add, ...args);
+  await runCommand(...args);
   return lines.join('\n');
 }
 
-const run = (add: (program: Command) => void, line: string): Promise<string> =>
-  printed(add, ...line.split(' '), '--bootstrap-server', cluster.bootstrap);
+const run = (line: string): Promise<string> => printed(...line.split(' '), '--bootstrap-server', cluster.bootstrap);
 
 test('a profile supplies the connection, but its credentials never go to another address', async () => {
-  const addShow = (program: Command): void => {
-    withCommonOptions(program.command('show')).action((flags: unknown) => console.log(JSON.stringify(flags)));
+  const shown = async (...args: string[]): Promise<unknown> => {
+    const command = withCommonOptions(new Command()).action(() => undefined);
+    await command.parseAsync(args, { from: 'user' });
+    return JSON.parse(JSON.stringify(command.opts()));
   };
-  const shown = async (...args: string[]): Promise<unknown> => JSON.parse(await printed(addShow, 'show', ...args));
   const jaas = String.raw`sasl.jaas.config=PlainLoginModule required username="alice" password="hu\\sh";`;
   const sasl = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=PLAIN', jaas].flatMap((one) => ['--set', one]);
-  await printed(addProfile, 'profile', 'create', 'test', '--bootstrap-server', 'test:1');
-  await printed(addProfile, 'profile', 'create', 'prod', '--bootstrap-server', 'prod:1', ...sasl);
+  await printed('profile', 'create', 'test', '--bootstrap-server', 'test:1');
+  await printed('profile', 'create', 'prod', '--bootstrap-server', 'prod:1', ...sasl);
   expect(statSync(profileFile('prod')).mode & 0o077).toBe(0);
-  expect(await printed(addProfile, 'profile', 'describe')).toContain('sasl.jaas.config=(hidden)');
-  expect(await printed(addProfile, 'profile', 'list')).toMatch(/prod +\* +SASL_PLAINTEXT +prod:1/);
+  expect(await printed('profile', 'describe')).toContain('sasl.jaas.config=(hidden)');
+  expect(await printed('profile', 'list')).toMatch(/prod +\* +SASL_PLAINTEXT +prod:1/);
   expect(await shown()).toMatchObject({ bootstrapServer: 'prod:1', sasl: { password: String.raw`hu\sh` } });
   expect(await shown('--profile', 'test')).toMatchObject({ bootstrapServer: 'test:1' });
   expect(await shown('--bootstrap-server', 'other:1')).not.toHaveProperty('sasl');
   await expect(shown('--profile', '../test')).rejects.toThrow('invalid profile name');
-  await printed(addProfile, 'profile', 'delete', 'prod');
+  await printed('profile', 'delete', 'prod');
   expect(await shown()).toMatchObject({ bootstrapServer: 'localhost:9092' });
 });
 
 test('topics create accepts -p, -r and units, and topics list shows the partitions', async () => {
-  await run(addTopics, 'topics create short -p 3 -r 1 -c retention.ms=7d,segment.bytes=64MiB');
-  await expect
-    .poll(() => run(addTopics, 'topics describe short'))
-    .toMatch(/retention.ms=604800000.*segment.bytes=67108864/);
-  expect(await run(addTopics, 'topics list')).toMatch(/short +3 +1 +ok/);
+  await run('topics create short -p 3 -r 1 -c retention.ms=7d,segment.bytes=64MiB');
+  await expect.poll(() => run('topics describe short')).toMatch(/retention.ms=604800000.*segment.bytes=67108864/);
+  expect(await run('topics list')).toMatch(/short +3 +1 +ok/);
 });
 
 test('consume --from -N prints the last N records of each partition', async () => {
   const values = async (options: string): Promise<string[]> =>
-    (await run(addConsume, `consume orders --exit ${options}`)).split(/\s+/).filter(Boolean).toSorted();
+    (await run(`consume orders --exit ${options}`)).split(/\s+/).filter(Boolean).toSorted();
   expect(await values('--from -2')).toEqual(['b', 'c', 'd']);
   expect(await values('--from -1 -p 0')).toEqual(['c']);
 });
 
 test('groups list shows the lag', async () => {
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 1, 1: 1 } });
-  expect(await run(addGroups, 'groups list')).toMatch(/billing +classic +Empty +2 +orders/i);
-  expect(await run(addGroups, 'groups list --names')).toBe('billing');
+  expect(await run('groups list')).toMatch(/billing +classic +Empty +2 +orders/i);
+  expect(await run('groups list --names')).toBe('billing');
 });
 
 test('the coordinators of many groups are looked up with one request', async () => {
@@ -115,5 +108,5 @@ test('offsets prints the error of a partition instead of assuming that it has no
     await expect.poll(() => kafka.admin.listTopics()).not.toContain('orders');
     return await this.listOffsets(...args);
   });
-  expect(await run(addOffsets, 'offsets orders:0')).toContain('TOPIC_AUTHORIZATION_FAILED');
+  expect(await run('topics offsets orders:0')).toContain('TOPIC_AUTHORIZATION_FAILED');
 });

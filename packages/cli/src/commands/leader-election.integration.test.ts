@@ -2,7 +2,6 @@ import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addLeaderElection } from './leader-election.ts';
 
 let printed: string[] = [];
 beforeEach(() => void vi.spyOn(console, 'log').mockImplementation((line: string) => void printed.push(line)));
@@ -18,7 +17,7 @@ test('a preferred election restores the first replica, and every named partition
   const elect = async (...which: string[]): Promise<string> => {
     printed = [];
     const at = ['--bootstrap-server', servers.bootstrap];
-    await runCommand(addLeaderElection, 'leader-election', '--election-type', 'preferred', ...which, ...at);
+    await runCommand('topics', 'leader-election', '--election-type', 'preferred', ...which, ...at);
     return printed.join('\n');
   };
   await admin.createTopics({ orders: { assignment: [[1, 2]] } });

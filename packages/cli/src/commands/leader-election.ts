@@ -1,6 +1,7 @@
 /**
- * `tidelog leader-election`: the equivalent of kafka-leader-election. A preferred election moves leadership back to the
- * first replica. An unclean election gives an offline partition to an out-of-sync replica, which can lose records.
+ * `tidelog topics leader-election`: the equivalent of kafka-leader-election. A preferred election moves leadership back
+ * to the first replica. An unclean election gives an offline partition to an out-of-sync replica, which can lose
+ * records.
  */
 import {
   partitionName,
@@ -31,8 +32,8 @@ interface Outcome {
   readonly error: string | null;
 }
 
-export function addLeaderElection(program: Command): void {
-  withCommonOptions(program.command('leader-election').description('trigger a preferred or unclean leader election'))
+export function addLeaderElection(topics: Command): void {
+  withCommonOptions(topics.command('leader-election').description('trigger a preferred or unclean leader election'))
     .requiredOption(
       '--election-type <preferred|unclean>',
       'election type; an unclean election applies only to partitions without a leader and may lose data',

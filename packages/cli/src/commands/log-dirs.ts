@@ -1,4 +1,4 @@
-/** `tidelog log-dirs`: shows the disk usage of the brokers' log directories, like kafka-log-dirs. */
+/** `tidelog disks list`: shows the disk usage of the brokers' log directories, like kafka-log-dirs. */
 import { partitionName, type Kafka, type LogDirDescription, type ReplicaInfo } from '@tidelog/client';
 import { bytesText } from '@tidelog/base';
 import type { Command } from 'commander';
@@ -18,13 +18,13 @@ interface Directory extends LogDirDescription {
 
 const examples = `
 Examples:
-  tidelog log-dirs                         show the usage of each log directory
-  tidelog log-dirs orders --partitions     show the size of every replica of a topic
-  tidelog log-dirs --broker-list 1,2 --json`;
+  tidelog disks list                         show the usage of each log directory
+  tidelog disks list orders --partitions     show the size of every replica of a topic
+  tidelog disks list --broker-list 1,2 --json`;
 
-export function addLogDirs(program: Command): void {
-  const command = program
-    .command('log-dirs')
+export function addLogDirs(disks: Command): void {
+  const command = disks
+    .command('list')
     .description('show the disk usage of log directories and replicas')
     .argument('[topics...]', 'include only these topics');
   withCommonOptions(command)

@@ -1,4 +1,7 @@
-/** `tidelog metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no broker. */
+/**
+ * `tidelog debug metadata-shell`: the equivalent of kafka-metadata-shell. It reads one node's files and needs no
+ * broker.
+ */
 import { createInterface } from 'node:readline/promises';
 import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { readImage, type MetadataFiles } from '@tidelog/server';
@@ -10,11 +13,11 @@ const help = `
 Commands (as arguments or at the interactive prompt):${commands}
 
 Examples:
-  tidelog metadata-shell --directory data/broker-1/__cluster_metadata-0
-  tidelog metadata-shell --directory data/broker-1/__cluster_metadata-0 cat /topics/byName/orders`;
+  tidelog debug metadata-shell --directory data/broker-1/__cluster_metadata-0
+  tidelog debug metadata-shell --directory data/broker-1/__cluster_metadata-0 cat /topics/byName/orders`;
 
-export function addMetadataShell(program: Command): void {
-  program
+export function addMetadataShell(debug: Command): void {
+  debug
     .command('metadata-shell')
     .description("browse the cluster metadata (topics, brokers, configs) in a node's metadata log")
     .argument('[command...]', 'command to run; starts an interactive shell if omitted')

@@ -5,7 +5,6 @@ import { runMirror } from '@tidelog/mirror';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addMirror } from './mirror.ts';
 
 let [from, to] = [] as unknown as [TestCluster, TestCluster];
 let [source, target] = [] as unknown as [Kafka, Kafka];
@@ -41,7 +40,7 @@ async function cli(name: string, ...args: string[]) {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   const flags = ['--from', from.bootstrap, '--to', to.bootstrap, '--name', name, '--topic', `${name}.*`];
-  await runCommand(addMirror, 'mirror', ...args, ...flags).catch(console.error);
+  await runCommand('mirror', ...args, ...flags).catch(console.error);
   const { exitCode = 0 } = process;
   process.exitCode = undefined;
   return { exitCode, text: [...log.mock.calls, ...error.mock.calls].join('\n') };

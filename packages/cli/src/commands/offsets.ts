@@ -1,4 +1,7 @@
-/** `tidelog offsets`: prints the earliest, latest or timestamp-based offsets of partitions, like kafka-get-offsets. */
+/**
+ * `tidelog topics offsets`: prints the earliest, latest or timestamp-based offsets of partitions, like
+ * kafka-get-offsets.
+ */
 import { nestPartitions, settle, type Kafka, type OffsetSpec } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
 import { dateOf } from '@tidelog/operations';
@@ -22,12 +25,12 @@ const specNames = 'latest, earliest, max-timestamp, earliest-local, latest-tiere
 
 const examples = `
 Examples:
-  tidelog offsets orders                     latest offsets, printed as topic:partition:offset
-  tidelog offsets orders:0 --time earliest   earliest offset of partition 0
-  tidelog offsets --time 2026-12-24T18:00Z   first offsets at or after a time, for all topics`;
+  tidelog topics offsets orders                     latest offsets, printed as topic:partition:offset
+  tidelog topics offsets orders:0 --time earliest   earliest offset of partition 0
+  tidelog topics offsets --time 2026-12-24T18:00Z   first offsets at or after a time, for all topics`;
 
-export function addOffsets(program: Command): void {
-  const command = program
+export function addOffsets(topics: Command): void {
+  const command = topics
     .command('offsets')
     .description('print the latest, earliest or timestamp-based offsets of partitions')
     .argument('[topics...]', 'topics or partitions, such as orders or orders:0,1 (default: all topics)');

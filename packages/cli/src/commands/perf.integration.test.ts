@@ -1,7 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { translateKafkaTool } from '../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addPerf } from './perf.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -13,7 +12,7 @@ test("produce, consume and latency measurements are printed in the format of Kaf
   const at = nodes.brokerAddress(1);
   const printed = async (...args: readonly string[]): Promise<string[]> => {
     log.mockClear();
-    await runCommand(addPerf, ...args);
+    await runCommand(...args);
     return log.mock.calls.map(([line]) => String(line));
   };
 
@@ -27,7 +26,7 @@ test("produce, consume and latency measurements are printed in the format of Kaf
   expect(header).toMatch(/^start\.time, end\.time, data\.consumed\.in\.MB/);
   expect(read?.split(', ')[4]).toBe('1500');
 
-  const [summary] = await printed('perf', 'consume', 'test', '--json', '--bootstrap-server', at);
+  const [summary] = await printed('debug', 'perf', 'consume', 'test', '--json', '--bootstrap-server', at);
   expect(JSON.parse(summary ?? '')).toMatchObject({ records: 2000, bytes: 100_000 });
 
   const [mean, percentiles] = await printed(

@@ -1,4 +1,7 @@
-/** `tidelog perf`: measures producer and consumer throughput and end-to-end latency, like Kafka's performance tools. */
+/**
+ * `tidelog debug perf`: measures producer and consumer throughput and end-to-end latency, like Kafka's performance
+ * tools.
+ */
 import { readFileSync } from 'node:fs';
 import type { Kafka, ProducerOptions } from '@tidelog/client';
 import { Option, type Command } from 'commander';
@@ -48,21 +51,21 @@ interface LatencyFlags extends PerfFlags {
 const examples = {
   produce: `
 Examples:
-  tidelog perf produce test                                            send 500,000 records of 100 bytes
-  tidelog perf produce test --record-size 1024 --throughput 10000      measure latency at 10,000 records/s
-  tidelog perf produce test --producer-props acks=1 linger.ms=5 compression.type=zstd`,
+  tidelog debug perf produce test                                            send 500,000 records of 100 bytes
+  tidelog debug perf produce test --record-size 1024 --throughput 10000      measure latency at 10,000 records/s
+  tidelog debug perf produce test --producer-props acks=1 linger.ms=5 compression.type=zstd`,
   consume: `
 Examples:
-  tidelog perf consume test                                            consume all existing records
-  tidelog perf consume test --num-records 1000000 --group measured
-  tidelog perf consume test --num-records 1000000 --share-group shared`,
+  tidelog debug perf consume test                                            consume all existing records
+  tidelog debug perf consume test --num-records 1000000 --group measured
+  tidelog debug perf consume test --num-records 1000000 --share-group shared`,
   latency: `
 Example:
-  tidelog perf latency test --num-records 10000`,
+  tidelog debug perf latency test --num-records 10000`,
 };
 
-export function addPerf(program: Command): void {
-  const perf = program.command('perf').description('measure throughput and latency');
+export function addPerf(debug: Command): void {
+  const perf = debug.command('perf').description('measure throughput and latency');
   withRecords(perf.command('produce').description('measure producer throughput and latency'), '500000')
     .option('--throughput <n>', 'maximum records per second, or -1 for no limit', '-1')
     .option('--payload-file <path>', 'use the lines of this file as record values, in rotation')
@@ -117,7 +120,7 @@ async function produce(name: string | undefined, flags: ProduceFlags): Promise<v
 
 async function consume(names: readonly string[], flags: ConsumeFlags): Promise<void> {
   const topics = [...names, ...flags.topic];
-  if (topics.length === 0) throw new Error('no topic specified. Example: tidelog perf consume test');
+  if (topics.length === 0) throw new Error('no topic specified. Example: tidelog debug perf consume test');
   if (flags.shareGroup !== undefined && flags.numRecords === undefined)
     throw new Error('--share-group requires --num-records <n>');
   await measured(flags, async (kafka) => {

@@ -4,7 +4,6 @@ import { ApiVersions, UpdateFeatures } from '@tidelog/protocol';
 import type { TidelogNode } from '@tidelog/server';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addQuorum } from './quorum.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 beforeEach(() => void vi.spyOn(console, 'log').mockImplementation(() => undefined));
@@ -33,10 +32,10 @@ test('initial controllers elect a leader, and voters can be added and removed th
     return ['--controller-id', String(id), '--controller-directory-id', nodes.directoryId(id)];
   };
   const endpoint = `CONTROLLER://${nodes.controllerAddress(4)}`;
-  await runCommand(addQuorum, 'quorum', 'add-controller', ...at, ...voter(4), '--endpoint', endpoint);
+  await runCommand('cluster', 'quorum', 'add-controller', ...at, ...voter(4), '--endpoint', endpoint);
   const joined = `4:${nodes.directoryId(4)}`;
   await untilVoters([...first, fourth], [...names, joined]);
-  await runCommand(addQuorum, 'quorum', 'remove-controller', ...at, ...voter(1));
+  await runCommand('cluster', 'quorum', 'remove-controller', ...at, ...voter(1));
   await untilVoters([...first.slice(1), fourth], [...names.slice(1), joined]);
 });
 

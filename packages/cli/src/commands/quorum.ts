@@ -1,4 +1,4 @@
-/** `tidelog quorum`: describes the controller quorum and changes its voters, like kafka-metadata-quorum. */
+/** `tidelog cluster quorum`: describes the controller quorum and changes its voters, like kafka-metadata-quorum. */
 import type { Kafka, QuorumInfo, RaftVoter } from '@tidelog/client';
 import { zeroUuid } from '@tidelog/base';
 import type { Command } from 'commander';
@@ -20,12 +20,12 @@ Stop all nodes, compare them with --dry-run, and recover only the one with the m
 Metadata changes that this node lacks are lost. See docs/operate/disaster-recovery.md for the procedures.
 
 Examples:
-  tidelog quorum recover -c server.properties --dry-run
-  tidelog quorum recover -c server.properties
-  tidelog quorum recover -c server.properties --voters 1@new-one:9093,2@new-two:9093,3@new-three:9093`;
+  tidelog cluster quorum recover -c server.properties --dry-run
+  tidelog cluster quorum recover -c server.properties
+  tidelog cluster quorum recover -c server.properties --voters 1@new-one:9093,2@new-two:9093,3@new-three:9093`;
 
-export function addQuorum(program: Command): void {
-  const quorum = program
+export function addQuorum(cluster: Command): void {
+  const quorum = cluster
     .command('quorum')
     .description('describe or recover the controller quorum, and add or remove voters');
   withCommonOptions(quorum.command('describe').description('show the leader, voters, observers and their lag')).action(

@@ -1,4 +1,4 @@
-/** `tidelog quotas`: manages the quotas of users, client IDs and IP addresses, like kafka-configs. */
+/** `tidelog security quotas`: manages the quotas of users, client IDs and IP addresses, like kafka-configs. */
 import type { EntityQuotas, QuotaEntity, QuotaFilter, QuotaKey } from '@tidelog/client';
 import { withoutUnit } from '@tidelog/base/units';
 import type { Command } from 'commander';
@@ -30,12 +30,12 @@ Quota keys (enforced per broker unless noted):
 
 const examples = `
 Examples:
-  tidelog quotas set --user alice --add-config producer_byte_rate=1048576,consumer_byte_rate=2097152
-  tidelog quotas set --client-defaults --add-config request_percentage=50
-  tidelog quotas list --user alice`;
+  tidelog security quotas set --user alice --add-config producer_byte_rate=1048576,consumer_byte_rate=2097152
+  tidelog security quotas set --client-defaults --add-config request_percentage=50
+  tidelog security quotas list --user alice`;
 
-export function addQuotas(program: Command): void {
-  const quotas = program
+export function addQuotas(security: Command): void {
+  const quotas = security
     .command('quotas')
     .description('manage quotas for users, client IDs and IP addresses')
     .addHelpText('after', keys + examples);

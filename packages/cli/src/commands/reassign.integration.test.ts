@@ -5,7 +5,6 @@ import { Kafka } from '@tidelog/client';
 import { createCluster } from '@tidelog/testing';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addReassign } from './reassign.ts';
 
 let printed: string[] = [];
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-reassign-'));
@@ -26,7 +25,7 @@ test('reassign execute starts valid reassignments and reports invalid ones; veri
     const partitions = replicas.map((of, partition) => ({ topic: 'orders', partition, replicas: of }));
     writeFileSync(file, JSON.stringify({ version: 1, partitions }));
     const at = ['--reassignment-json-file', file, '--bootstrap-server', servers.bootstrap];
-    await runCommand(addReassign, 'reassign', subcommand, ...at);
+    await runCommand('reassign', subcommand, ...at);
     return printed.join('\n');
   };
   const output = await run('execute', [[2], [99]]);
@@ -51,9 +50,9 @@ test('reassign generate rejects an unknown topic and respects an ongoing reassig
   await expect.poll(replicas, { timeout: 30_000 }).toHaveLength(2);
   const flags = ['--broker-list', `1,${5 - offline}`, '--json', '--bootstrap-server', at];
   printed = [];
-  await runCommand(addReassign, 'reassign', 'generate', '--topic', 'orders', ...flags);
+  await runCommand('reassign', 'generate', '--topic', 'orders', ...flags);
   expect(JSON.parse(printed.join('')).proposed).toEqual([{ topic: 'orders', partition: 0, replicas: [1] }]);
-  await expect(runCommand(addReassign, 'reassign', 'generate', '--topic', 'orders,odrers', ...flags)).rejects.toThrow(
+  await expect(runCommand('reassign', 'generate', '--topic', 'orders,odrers', ...flags)).rejects.toThrow(
     'topic odrers does not exist',
   );
 });

@@ -2,20 +2,12 @@
  * `tidelog reassign`: the equivalent of kafka-reassign-partitions, with the same file format. `execute` prints the
  * previous assignment in that format, so that it can be used to roll back.
  */
-import { flattenPartitions, partitionName, settle, type Kafka, type KafkaError } from '@tidelog/client';
-import type { TopicPartition } from '@tidelog/base';
-import {
-  alterBalancer,
-  alterReplicas,
-  findBalancer,
-  listReassignments,
-  listReassignmentsWithCauses,
-  removeThrottles,
-} from '@tidelog/operations';
-import { Option, type Command } from 'commander';
-import { requestsOf } from '../balancer/plan-output.ts';
+import { partitionName, settle, type Kafka } from '@tidelog/client';
+import { alterReplicas, listReassignments, listReassignmentsWithCauses } from '@tidelog/operations';
+import type { Command } from 'commander';
 import { cancelMoves, startMoves, unfinishedMoves, withLogDirs } from '../reassign/log-dirs.ts';
 import { proposedAssignment } from '../reassign/proposed-assignment.ts';
+import { printResults } from '../reassign/results.ts';
 import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printLines } from '../support/escaped-console.ts';
@@ -24,11 +16,6 @@ import { byTopic, readPartitionsFile, readTopicsFile, type PartitionEntry } from
 
 interface FileFlags extends CommonFlags {
   readonly reassignmentJsonFile: string;
-}
-
-interface CancelFlags extends CommonFlags {
-  readonly reassignmentJsonFile?: string;
-  readonly all?: boolean;
 }
 
 interface GenerateFlags extends CommonFlags {
@@ -63,21 +50,19 @@ export function addReassign(program: Command): void {
   withFile(
     reassign.command('verify').description('check the reassignments in a file; exits with 1 if any is incomplete'),
   ).action((flags: FileFlags) => withClient(flags, (kafka) => verify(kafka, flags)));
-  withCommonOptions(reassign.command('cancel').description('cancel the reassignments in a file, or all of them'))
-    .addOption(fileOption().conflicts('all'))
-    .option('--all', "cancel the balancer's requests and all reassignments between brokers, and remove their throttles")
-    .action((flags: CancelFlags) =>
-      withClient(flags, (kafka) => (flags.all === true ? cancelAll : cancel)(kafka, flags)),
-    );
+  withFile(reassign.command('cancel').description('cancel the reassignments in a file'))
+    .addHelpText('after', '\n"tidelog balancer cancel" cancels all reassignments.')
+    .action((flags: FileFlags) => withClient(flags, (kafka) => cancel(kafka, flags)));
   withCommonOptions(reassign.command('list').description('list the reassignments in progress')).action(
     (flags: CommonFlags) => withClient(flags, (kafka) => list(kafka, flags)),
   );
 }
 
-const fileOption = (): Option => new Option('--reassignment-json-file <path>', "reassignment file, in Kafka's format");
-
 function withFile(command: Command): Command {
-  return withCommonOptions(command).addOption(fileOption().makeOptionMandatory());
+  return withCommonOptions(command).requiredOption(
+    '--reassignment-json-file <path>',
+    "reassignment file, in Kafka's format",
+  );
 }
 
 /**
@@ -124,31 +109,10 @@ async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
     kafka.admin,
     entries.filter((entry) => !(partitionName(entry) in rejected)),
   );
-  report(flags, 'reassignment started', { entries, rejected: { ...rejected, ...unmoved }, before });
+  printResults(flags, 'reassignment started', { entries, rejected: { ...rejected, ...unmoved }, before });
 }
 
-async function cancelAll({ admin, cluster }: Kafka, flags: CommonFlags): Promise<void> {
-  const listMoving = async () => flattenPartitions(await admin.listPartitionReassignments());
-  const entries = await listMoving();
-  // The balancer would restart the moves of an intention that remains.
-  const balancer = await findBalancer(cluster);
-  if (balancer !== undefined) await alterBalancer(cluster, { cancelAll: true });
-  const remaining = (await listMoving()).map((one) => ({ ...one, replicas: null }));
-  const errors = Object.entries(await alterReplicas(admin, remaining, { mayResize: true }));
-  const rejected = Object.fromEntries(errors.filter(([, { code }]) => code !== 'NO_REASSIGNMENT_IN_PROGRESS'));
-  if (entries.length === 0 && flags.json !== true) console.log('No reassignments are in progress.');
-  report(flags, 'reassignment canceled', { entries, rejected });
-  if (balancer !== undefined && flags.json !== true) {
-    for (const request of requestsOf(balancer)) console.log(`Canceled the request to ${request}.`);
-  }
-  if (balancer?.totals.some(({ cause }) => cause === 'lost-broker' || cause === 'disk-usage') === true) {
-    console.error('Warning: the moves for a lost broker or a full disk start again unless balancer.mode is paused.');
-  }
-  await removeThrottles(admin, await listMoving());
-}
-
-async function cancel(kafka: Kafka, flags: CancelFlags): Promise<void> {
-  if (flags.reassignmentJsonFile === undefined) throw new Error('specify --reassignment-json-file or --all');
+async function cancel(kafka: Kafka, flags: FileFlags): Promise<void> {
   const entries = readPartitionsFile(flags.reassignmentJsonFile, { replicas: false });
   const none = entries.map((entry) => ({ ...entry, replicas: null }));
   const canceled = await cancelMoves(kafka.admin, entries);
@@ -156,22 +120,7 @@ async function cancel(kafka: Kafka, flags: CancelFlags): Promise<void> {
   const rejected = Object.fromEntries(
     errors.filter(([name, { code }]) => code !== 'NO_REASSIGNMENT_IN_PROGRESS' || !canceled.has(name)),
   );
-  report(flags, 'reassignment canceled', { entries, rejected });
-}
-
-interface Outcome {
-  readonly entries: readonly TopicPartition[];
-  readonly rejected: Readonly<Record<string, KafkaError>>;
-  readonly before?: readonly PartitionEntry[];
-}
-
-function report(flags: CommonFlags, done: string, { entries, rejected, before }: Outcome): void {
-  const results = entries.map(({ topic, partition }) => {
-    return { topic, partition, error: rejected[`${topic}-${partition}`]?.message ?? null };
-  });
-  if (flags.json === true) printJson({ results, before });
-  else for (const { topic, partition, error } of results) console.log(error ?? `${topic}-${partition}: ${done}.`);
-  if (results.some(({ error }) => error !== null)) process.exitCode = 1;
+  printResults(flags, 'reassignment canceled', { entries, rejected });
 }
 
 async function verify(kafka: Kafka, flags: FileFlags): Promise<void> {

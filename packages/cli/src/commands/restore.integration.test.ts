@@ -40,30 +40,32 @@ async function valuesOf(cluster: RecoveryCluster, topic: string): Promise<string
 test('a dynamic quorum is restored from a file: bucket, and verify fails once an object is missing', async () => {
   await using cluster = await RecoveryCluster.create('dynamic');
   const { bucket, url, config } = useBucket(cluster);
-  await expect(printed(cluster, 'remote', 'verify', '--url', url)).rejects.toThrow(`${bucket} does not exist`);
-  await expect(printed(cluster, 'restore', '-c', config)).rejects.toThrow(`${url} has no backup`);
+  await expect(printed(cluster, 'backup', 'verify', '--url', url)).rejects.toThrow(`${bucket} does not exist`);
+  await expect(printed(cluster, 'backup', 'restore', '-c', config)).rejects.toThrow(`${url} has no backup`);
   await printed(cluster, 'storage', 'format', '-c', config, '-t', clusterId, '--standalone');
   await cluster.start(1);
   await using before = cluster.client(1);
   await before.admin.createTopics({ orders: { config: { 'internal.segment.bytes': 100 } } });
   for (const value of ['a', 'b']) await before.producer().send('orders', { value });
-  const verified = (): Promise<string> => printed(cluster, 'remote', 'verify', '--url', url);
+  const verified = (): Promise<string> => printed(cluster, 'backup', 'verify', '--url', url);
   await expect.poll(verified).toMatch(/orders +1 +2 +1 .*The backup is intact/s);
   cluster.loseDisks(1);
 
-  const output = await printed(cluster, 'restore', '-c', config);
-  expect(output).toContain('run "tidelog remote promote"');
+  const output = await printed(cluster, 'backup', 'restore', '-c', config);
+  expect(output).toContain('run "tidelog backup promote"');
   expect(output).toContain(`Restored cluster ${clusterId}`);
-  const repeated = await printed(cluster, 'restore', '-c', config, '--json');
+  const repeated = await printed(cluster, 'backup', 'restore', '-c', config, '--json');
   expect(JSON.parse(repeated)).toMatchObject({ kind: 'alreadyRestored' });
   await cluster.start(1);
   expect(await valuesOf(cluster, 'orders')).toEqual(['a', 'b']);
-  expect(await printed(cluster, 'remote', 'promote', '--bootstrap-server', cluster.brokerAddress(1))).toContain(
+  expect(await printed(cluster, 'backup', 'promote', '--bootstrap-server', cluster.brokerAddress(1))).toContain(
     'as generation 2',
   );
   await expect.poll(verified).toContain('generation 2');
   cluster.loseDisks(1);
-  expect(await printed(cluster, 'restore', '-c', config, '--from-generation', '1')).toContain('--from-generation 2');
+  expect(await printed(cluster, 'backup', 'restore', '-c', config, '--from-generation', '1')).toContain(
+    '--from-generation 2',
+  );
 
   const segments = readdirSync(bucket, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.segment'),
@@ -80,7 +82,7 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   await cluster.start(1);
   await using kafka = cluster.client(1);
   await kafka.admin.createTopics({ orders: {} });
-  const verified = (): Promise<string> => printed(cluster, 'remote', 'verify', '-c', config);
+  const verified = (): Promise<string> => printed(cluster, 'backup', 'verify', '-c', config);
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 0 } });
   await kafka.producer().send('orders', { value: 'a' });
   await expect.poll(verified).toMatch(/__consumer_offsets +2 +[1-9].*orders +1 +1 /s);
@@ -89,12 +91,12 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: { offset: 2, metadata: 'note' } } });
   await expect.poll(verified).toMatch(/__consumer_offsets +2 +2 .*orders +1 +2 /s);
   const restore = (...args: string[]) =>
-    printed(cluster, 'topics', 'restore', 'orders', '--bootstrap-server', cluster.brokerAddress(1), ...args);
+    printed(cluster, 'backup', 'restore-topic', 'orders', '--bootstrap-server', cluster.brokerAddress(1), ...args);
   await expect(restore()).rejects.toMatchObject({ code: 'TOPIC_ALREADY_EXISTS' });
   await kafka.admin.deleteTopics(['orders']);
-  await expect.poll(() => printed(cluster, 'remote', 'history', '-c', config)).toMatch(/DELETED TOPIC.*orders/s);
+  await expect.poll(() => printed(cluster, 'backup', 'history', '-c', config)).toMatch(/DELETED TOPIC.*orders/s);
 
-  await expect(restore('--at', '1h')).rejects.toThrow('tidelog remote history');
+  await expect(restore('--at', '1h')).rejects.toThrow('tidelog backup history');
   const output = await restore();
   expect(output).toMatch(/Restored topic orders.*billing +0 +2/s);
   expect(await kafka.admin.committedOffsets('billing')).toEqual({});
@@ -111,7 +113,15 @@ test('a deleted topic is listed, and is restored with its group offsets as of it
   for (const corrupt of [key, copyKey(key)]) writeFileSync(join(bucket, corrupt), '');
   using stdout = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   using stderr = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  await cluster.run('topics', 'restore', 'orders', '--bootstrap-server', cluster.brokerAddress(1), '--as', 'older');
+  await cluster.run(
+    'backup',
+    'restore-topic',
+    'orders',
+    '--bootstrap-server',
+    cluster.brokerAddress(1),
+    '--as',
+    'older',
+  );
   expect(stderr.mock.calls.join()).toContain(`Warning: skipped an unreadable checkpoint: ${key}`);
   expect(stdout.mock.calls.join()).toContain('Restored topic older');
 });

@@ -9,13 +9,8 @@ import { Kafka } from '@tidelog/client';
 import { errorMessage, silentLogger } from '@tidelog/base';
 import { SchemaRegistry, type Schema } from '@tidelog/schemas';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import type { Command } from 'commander';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addConsume } from './consume.ts';
-import { addProduce } from './produce.ts';
-import { addProfile } from './profile.ts';
-import { addSchemas } from './schemas.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'tidelog-schemas-'));
 let cluster: TestCluster;
@@ -37,10 +32,6 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-function addCommands(program: Command): void {
-  for (const add of [addSchemas, addProduce, addConsume, addProfile]) add(program);
-}
-
 /** Runs a command line, in which no argument has a space, and ends it as `main.ts` does. */
 async function run(line: string, registryUrl = cluster.schemaRegistryUrl) {
   vi.stubEnv('XDG_CONFIG_HOME', directory);
@@ -52,7 +43,7 @@ async function run(line: string, registryUrl = cluster.schemaRegistryUrl) {
   using _error = vi.spyOn(console, 'error').mockImplementation((text) => void (stderr += `${text}\n`));
   using _out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => Boolean((stdout += String(text))));
   using _err = vi.spyOn(process.stderr, 'write').mockImplementation((text) => Boolean((stderr += String(text))));
-  await runCommand(addCommands, ...line.split(' ')).catch((error: unknown) => {
+  await runCommand(...line.split(' ')).catch((error: unknown) => {
     stderr += errorMessage(error);
     process.exitCode ||= 1;
   });

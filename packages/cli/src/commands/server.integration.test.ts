@@ -6,10 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
-import { addServer } from './server.ts';
 
-const dryRun = (setting: string) =>
-  runCommand(addServer, 'server', '--dry-run', '--allow-unreachable', '--override', setting);
+const dryRun = (setting: string) => runCommand('server', '--dry-run', '--allow-unreachable', '--override', setting);
 
 test('--dry-run accepts a valid configuration', async () => {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
@@ -37,7 +35,7 @@ test('--dry-run fetches the JWKS, and --allow-unreachable tolerates only an outa
     'sasl.oauthbearer.expected.audience=kafka',
     'sasl.oauthbearer.expected.issuer=issuer',
   ].flatMap((setting) => ['--override', setting]);
-  const run = (...flags: string[]) => runCommand(addServer, 'server', '--dry-run', ...settings, ...flags);
+  const run = (...flags: string[]) => runCommand('server', '--dry-run', ...settings, ...flags);
   using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   await expect(run()).rejects.toThrow('/keys failed: HTTP status 503');
   await run('--allow-unreachable');

@@ -104,8 +104,8 @@ function checkInitialLevels(wanted: readonly FeatureLevel[], own: Readonly<Recor
     const first = own[feature] ?? supported.maxSupportedVersion;
     if (level === first) continue;
     throw new Error(
-      `a new cluster always starts with ${feature} ${first}, not ${level}: change the level with "tidelog ` +
-        'features" once the cluster is running',
+      `a new cluster always starts with ${feature} ${first}, not ${level}: change the level with ` +
+        '"tidelog cluster features" once the cluster is running',
     );
   }
 }

@@ -1,4 +1,4 @@
-/** `tidelog tokens`: manages delegation tokens, with the options of kafka-delegation-tokens. */
+/** `tidelog security tokens`: manages delegation tokens, with the options of kafka-delegation-tokens. */
 import type { DelegationToken } from '@tidelog/client';
 import type { Command } from 'commander';
 import { principalOf } from '../support/acl-options.ts';
@@ -22,15 +22,15 @@ interface ChangeFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog tokens create --renewer-principal User:scheduler --command-config alice.properties
-  tidelog tokens renew 'd2hhdGV2ZXI=' --command-config scheduler.properties
-  tidelog tokens expire 'd2hhdGV2ZXI=' --command-config alice.properties
+  tidelog security tokens create --renewer-principal User:scheduler --command-config alice.properties
+  tidelog security tokens renew 'd2hhdGV2ZXI=' --command-config scheduler.properties
+  tidelog security tokens expire 'd2hhdGV2ZXI=' --command-config alice.properties
 
 To authenticate as a token's owner, use a SCRAM mechanism and set sasl.jaas.config to:
   org.apache.kafka.common.security.scram.ScramLoginModule required username="<id>" password="<hmac>" tokenauth="true";`;
 
-export function addTokens(program: Command): void {
-  const tokens = program
+export function addTokens(security: Command): void {
+  const tokens = security
     .command('tokens')
     .description('manage delegation tokens (temporary SASL credentials)')
     .addHelpText('after', examples);
@@ -73,7 +73,7 @@ export function addTokens(program: Command): void {
 function withHmac(command: Command): Command {
   return withCommonOptions(command.argument('[hmac]')).option(
     '--hmac <text>',
-    'HMAC of the token, as printed by "tokens create"',
+    'HMAC of the token, as printed by "security tokens create"',
   );
 }
 

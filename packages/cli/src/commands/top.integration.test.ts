@@ -1,7 +1,6 @@
 import { Kafka } from '@tidelog/client';
 import { afterEach, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addTop } from './top.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -12,7 +11,7 @@ test('without a terminal, top prints one frame and exits', async () => {
   await using kafka = new Kafka(nodes.brokerAddress(1));
   await kafka.producer().send('test', [{ value: 'one' }, { value: 'two' }]);
   const write = vi.spyOn(process.stdout, 'write').mockImplementation(() => true);
-  await runCommand(addTop, 'top', '--interval', '10', '--json', '--bootstrap-server', nodes.brokerAddress(1));
+  await runCommand('debug', 'top', '--interval', '10', '--json', '--bootstrap-server', nodes.brokerAddress(1));
   const lines = write.mock.calls.map(([line]) => String(line));
   write.mockRestore();
   expect(lines).toHaveLength(1);

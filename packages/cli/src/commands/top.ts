@@ -1,6 +1,6 @@
 /**
- * `tidelog top`: shows topic throughput and consumer lag. On a terminal it redraws one screen. Otherwise it prints each
- * frame as plain text, or as one line of JSON with --json.
+ * `tidelog debug top`: shows topic throughput and consumer lag. On a terminal it redraws one screen. Otherwise it
+ * prints each frame as plain text, or as one line of JSON with --json.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka } from '@tidelog/client';
@@ -21,12 +21,12 @@ interface TopFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog top                                refresh until Ctrl-C
-  tidelog top --frames 1                     measure for two seconds and exit
-  tidelog top --frames 60 --interval 60000 --json >> activity.jsonl`;
+  tidelog debug top                                refresh until Ctrl-C
+  tidelog debug top --frames 1                     measure for two seconds and exit
+  tidelog debug top --frames 60 --interval 60000 --json >> activity.jsonl`;
 
-export function addTop(program: Command): void {
-  withCommonOptions(program.command('top').description('show live topic throughput and consumer group lag'))
+export function addTop(debug: Command): void {
+  withCommonOptions(debug.command('top').description('show live topic throughput and consumer group lag'))
     .option('--interval <ms>', 'refresh interval', milliseconds, '2000')
     .option(
       '--frames <n>',

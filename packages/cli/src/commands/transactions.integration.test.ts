@@ -4,7 +4,6 @@ import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addTransactions } from './transactions.ts';
 
 vi.setConfig({ testTimeout: 30_000 });
 let printed: string[] = [];
@@ -24,7 +23,7 @@ test('abort and commit end a hanging transaction, but an active one needs force-
   await kafka.admin.createTopics({ orders: { partitions: 2 } });
   const run = async (...args: string[]): Promise<string> => {
     printed = [];
-    await runCommand(addTransactions, 'transactions', ...args, '--bootstrap-server', bootstrap);
+    await runCommand('transactions', ...args, '--bootstrap-server', bootstrap);
     return printed.join('\n');
   };
   await kafka.producer().send('orders', { value: 'before', partition: 1 });
@@ -89,7 +88,7 @@ test('transactions abort fails if the coordinator of the transaction is unavaila
     await cluster.stop(coordinator);
     await expect.poll(async () => (await watcher.admin.describeCluster()).brokers).toHaveLength(2);
     const abort = ['transactions', 'abort', 'orders', '--partition', '0', '--start-offset', '0'];
-    const output = await runCommand(addTransactions, ...abort, ...at).then(() => printed.at(-1), String);
+    const output = await runCommand(...abort, ...at).then(() => printed.at(-1), String);
     await cluster.restart(coordinator);
     expect(output).toContain('has no leader');
   });

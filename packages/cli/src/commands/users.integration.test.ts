@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
-import { addUsers } from './users.ts';
 
 const module = 'org.apache.kafka.common.security.scram.ScramLoginModule required';
 
@@ -25,7 +24,7 @@ test('an authenticated operator can create, list, update and delete SCRAM users'
     const lines = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=SCRAM-SHA-512', `sasl.jaas.config=${jaas}`];
     writeFileSync(file, lines.join('\n'));
     const at = ['--bootstrap-server', nodes.brokerAddress(1), '--command-config', file];
-    await runCommand(addUsers, 'users', ...args, ...at);
+    await runCommand('security', 'users', ...args, ...at);
     return log.mock.calls.map(([line]) => String(line)).join('\n');
   };
   expect(await run('first', 'a,b=c', 'list')).toContain('first');

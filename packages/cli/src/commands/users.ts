@@ -1,4 +1,4 @@
-/** `tidelog users`: manages SCRAM credentials, like `kafka-configs --entity-type users`. */
+/** `tidelog security users`: manages SCRAM credentials, like `kafka-configs --entity-type users`. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import type { NewScramCredential } from '@tidelog/client';
@@ -16,12 +16,12 @@ interface SetFlags extends CommonFlags {
 
 const examples = `
 Examples:
-  tidelog users set alice                                prompt for the password
-  tidelog users set alice < password.txt                 keep the password out of the process list
-  tidelog users delete alice --command-config admin.properties`;
+  tidelog security users set alice                                prompt for the password
+  tidelog security users set alice < password.txt                 keep the password out of the process list
+  tidelog security users delete alice --command-config admin.properties`;
 
-export function addUsers(program: Command): void {
-  const users = program
+export function addUsers(security: Command): void {
+  const users = security
     .command('users')
     .description('manage SCRAM users and their passwords')
     .addHelpText('after', examples);

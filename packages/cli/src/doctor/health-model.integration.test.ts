@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { causes, diagnose, type Cause, type Finding } from '@tidelog/operations';
 import { expect, test, vi } from 'vitest';
-import { addBrokers } from '../commands/brokers.ts';
 import { BreakableCluster } from '../testing/breakable-cluster.ts';
 import { ignoreExisting, situations, type Expected } from '../testing/failure-situations.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
@@ -97,7 +96,7 @@ test('a hung disk is named after its broker is demoted, and "brokers list" shows
     brokers: [{ nodeId: 1 }, { nodeId: 2 }, { state: 'degraded', demotion: reason }],
   });
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runCommand(addBrokers, 'brokers', 'list', '--bootstrap-server', bootstrapServer);
+  await runCommand('brokers', 'list', '--bootstrap-server', bootstrapServer);
   expect(log.mock.calls.join('\n')).toContain(`demoted: ${reason}`);
 });
 

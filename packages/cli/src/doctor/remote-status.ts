@@ -1,4 +1,4 @@
-/** `tidelog remote status`: shows the backup checkpoint, the upload lag and the size per tier. */
+/** `tidelog backup status`: shows the backup checkpoint, the upload lag and the size per tier. */
 import { diagnose, remoteFindings, remoteStorageOf } from '@tidelog/operations';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';

@@ -1,4 +1,4 @@
-/** Prints the state of tiered storage and of the backup, for `tidelog doctor` and `tidelog remote status`. */
+/** Prints the state of tiered storage and of the backup, for `tidelog doctor` and `tidelog backup status`. */
 import { bytesText } from '@tidelog/base';
 import type { Examination } from '@tidelog/operations';
 import type { RemoteStorageView } from '@tidelog/operations/views';

@@ -1,6 +1,5 @@
 import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, test, vi } from 'vitest';
-import { addBrokers } from '../commands/brokers.ts';
 import { BreakableCluster } from '../testing/breakable-cluster.ts';
 import { runCommand } from '../testing/formatted-nodes.ts';
 
@@ -11,7 +10,7 @@ const poll = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 90_000,
 
 async function brokers(cluster: BreakableCluster, ...args: readonly string[]): Promise<string> {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runCommand(addBrokers, 'brokers', ...args, '--bootstrap-server', `127.0.0.1:${cluster.node(1).port}`);
+  await runCommand('brokers', ...args, '--bootstrap-server', `127.0.0.1:${cluster.node(1).port}`);
   return `${process.exitCode ?? 0} ${log.mock.calls.join('\n')}`;
 }
 
@@ -60,6 +59,6 @@ test('can-stop keeps waiting after failed requests for as long as any broker rea
   // The first broker is the only bootstrap server, and it remains the client's choice because it responds.
   cluster.intercept({ node: 1, api: 'DescribeQuorum', error: 'REQUEST_TIMED_OUT', times: 2 });
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runCommand(addBrokers, 'brokers', 'can-stop', '2', '--wait', '90s', '--bootstrap-server', first);
+  await runCommand('brokers', 'can-stop', '2', '--wait', '90s', '--bootstrap-server', first);
   expect(log.mock.calls[0]?.[0]).toContain('You can stop node 2');
 });

@@ -1,4 +1,4 @@
-/** The `describe` subcommand of `tidelog groups` and `tidelog share-groups`: offsets and lag, members, or state. */
+/** The `describe` subcommand of `tidelog groups`: offsets and lag, members, or state. */
 import {
   routeTo,
   settle,
@@ -14,7 +14,7 @@ import { readConsumerLag, readShareLag, readTimeLag, type GroupKind, type Partit
 import { ErrorCode, FindCoordinator } from '@tidelog/protocol';
 import type { CommonFlags } from '../support/common-options.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
-import type { GroupFlags, SelectedGroups } from './group-options.ts';
+import type { GroupFlags, SelectedGroups } from './group-selection.ts';
 
 export interface DescribeFlags extends GroupFlags {
   readonly offsets?: boolean;
@@ -96,11 +96,11 @@ async function describeGroups(
 /** The broker reports a group of the other kind as not found. Replaces that error with the command to use. */
 async function withCommandAdvice(kafka: Kafka, kind: GroupKind, failures: Failures): Promise<Error[]> {
   const groupIds = Object.keys(failures).filter((groupId) => failures[groupId]?.code === 'GROUP_ID_NOT_FOUND');
-  const [other, command] = kind === 'share' ? (['consumer', 'groups'] as const) : (['share', 'share-groups'] as const);
+  const other = kind === 'share' ? 'consumer' : 'share';
   const { groups } = await describeGroups(kafka, { kind: other, groupIds });
   return Object.entries(failures).map(([groupId, error]) => {
     if (!groups.some((group) => group.groupId === groupId)) return error;
-    return new Error(`${groupId} is a ${other} group: use "tidelog ${command} describe"`);
+    return new Error(`${groupId} is a ${other} group: use "tidelog groups describe" without --type`);
   });
 }
 

@@ -1,27 +1,23 @@
-/** The `list` subcommand of `tidelog groups` and `tidelog share-groups`. */
+/** The `list` subcommand of `tidelog groups`. */
 import type { Kafka } from '@tidelog/client';
-import { kindOf, readListedLag, type GroupKind } from '@tidelog/operations';
+import { readListedLag } from '@tidelog/operations';
 import { noRetry } from '../support/admin.ts';
-import type { CommonFlags } from '../support/common-options.ts';
 import { printJson, printNames, printNone, printTable } from '../support/output.ts';
+import { listGroups, type TypeFlags } from './group-selection.ts';
 
-export interface ListFlags extends CommonFlags {
+export interface ListFlags extends TypeFlags {
   readonly state?: string | true;
-  readonly type?: string;
   readonly names?: boolean;
 }
 
-/** Lists the groups of the types in --type, or else those of the given kind. */
-export async function list({ admin }: Kafka, flags: ListFlags, kind: GroupKind): Promise<void> {
-  const { state, type } = flags;
-  const states = typeof state === 'string' ? state.split(',') : undefined;
-  const listed = await admin.listGroups({ states, types: type?.split(',') });
-  const groups = listed.filter((group) => type !== undefined || kindOf(group) === kind);
+export async function list(kafka: Kafka, flags: ListFlags): Promise<void> {
+  const states = typeof flags.state === 'string' ? flags.state.split(',') : undefined;
+  const groups = await listGroups(kafka, flags, states);
   const ids = groups.map(({ groupId }) => groupId);
-  const none =
-    states === undefined && type === undefined ? `There are no ${kind} groups.` : 'No groups match the filter.';
+  const types = flags.type?.join(' or ') ?? 'consumer';
+  const none = states === undefined ? `There are no ${types} groups.` : 'No groups match the filter.';
   if (flags.names === true) return flags.json === true ? printJson(ids) : printNames(ids, none);
-  const lags = await readListedLag(admin, groups, noRetry);
+  const lags = await readListedLag(kafka.admin, groups, noRetry);
   const rows = groups.map((group) => {
     const partitions = lags.get(group.groupId) ?? [];
     // Report the total as unknown if the lag of any partition is unknown, because a partial sum could hide a backlog.

@@ -1,5 +1,5 @@
 /**
- * The `reset-offsets` subcommand of `tidelog groups` and `tidelog share-groups`. It computes and prints the new offset
+ * The `reset-offsets` subcommand of `tidelog groups`. It computes and prints the new offset
  * of each partition, and commits it with --execute. The coordinator accepts that only while the group has no members.
  */
 import { readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import type { OffsetChange } from '@tidelog/operations/views';
 import { parseDate } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
-import type { GroupFlags, SelectedGroups } from './group-options.ts';
+import type { GroupFlags, SelectedGroups } from './group-selection.ts';
 import { partitionsOf } from './topic-specs.ts';
 
 export interface ResetFlags extends GroupFlags {

@@ -1,4 +1,4 @@
-/** Runs `tidelog remote promote` and `tidelog topics restore`, which the active controller carries out. */
+/** Runs `tidelog backup promote` and `tidelog backup restore-topic`, which the active controller carries out. */
 import { routeTo, settle, throwIfError, type Kafka } from '@tidelog/client';
 import { counted, MultilineError, toError } from '@tidelog/base';
 import { withoutUnit } from '@tidelog/base/units';
@@ -33,7 +33,7 @@ export async function promote(flags: PromoteFlags): Promise<void> {
   const { generation } = response;
   if (flags.json === true) printJson({ generation });
   else
-    console.log(`The cluster owns the bucket as generation ${generation}. "tidelog remote status" shows its backup.`);
+    console.log(`The cluster owns the bucket as generation ${generation}. "tidelog backup status" shows its backup.`);
 }
 
 export function restoreTopic(name: string, flags: RestoreTopicFlags): Promise<void> {
@@ -47,7 +47,7 @@ export function restoreTopic(name: string, flags: RestoreTopicFlags): Promise<vo
     const request = { name, newName, at, acceptsPartial, configs };
     const restored = flags.offsetsOnly === true ? { time: at } : await createTopic(kafka, request, flags);
     const retry =
-      `tidelog topics restore ${name} --as ${newName} --at ${timeText(restored.time)}` +
+      `tidelog backup restore-topic ${name} --as ${newName} --at ${timeText(restored.time)}` +
       `${acceptsPartial ? ' --newest' : ''} --offsets-only --apply-offsets`;
     const groupOffsets = await restoreOffsets(kafka, { ...request, at: restored.time }, flags).catch(
       (error: unknown) => {

@@ -41,7 +41,7 @@ async function createTopic(cluster: RecoveryCluster, topic: string, replicas: st
 }
 
 async function recover(cluster: RecoveryCluster, id: number, ...flags: readonly string[]): Promise<void> {
-  await cluster.run('quorum', 'recover', '-c', cluster.configFile(id), ...flags);
+  await cluster.run('cluster', 'quorum', 'recover', '-c', cluster.configFile(id), ...flags);
 }
 
 async function produce(cluster: RecoveryCluster, value: string, topic = 'orders'): Promise<void> {
@@ -176,6 +176,7 @@ test('a lost majority of a dynamic quorum is recovered, and a former voter with 
     const voter = ['--controller-id', String(id), '--controller-directory-id', cluster.directoryId(id)];
     const endpoint = ['--endpoint', `CONTROLLER://${cluster.controllerAddress(id)}`];
     return cluster.run(
+      'cluster',
       'quorum',
       'add-controller',
       ...voter,

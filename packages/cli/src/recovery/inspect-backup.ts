@@ -1,4 +1,4 @@
-/** Runs `tidelog remote verify` and `tidelog remote history`, which only read the bucket. */
+/** Runs `tidelog backup verify` and `tidelog backup history`, which only read the bucket. */
 import { readFileSync } from 'node:fs';
 import { collectProperties } from '@tidelog/config';
 import { bytesText, counted, createNodeWorld, type Bucket } from '@tidelog/base';

@@ -1,4 +1,4 @@
-/** Runs `tidelog quorum recover` and explains its effects and the next steps. */
+/** Runs `tidelog cluster quorum recover` and explains its effects and the next steps. */
 import { parseVoters, splitList } from '@tidelog/config';
 import { addressText, counted, createNodeWorld, type TopicPartition } from '@tidelog/base';
 import { planQuorumRecovery, recoverQuorum, type KeptVoter, type QuorumRecoveryPlan } from '@tidelog/server';
@@ -79,6 +79,6 @@ function nextSteps({ voters, lostVoters }: QuorumRecoveryPlan): string {
   }
   return voters === undefined
     ? 'Start this node, then start the lost voters with empty disks. The quorum needs a majority of them.'
-    : 'Start the voters. Then start the lost controllers with empty disks and add them with "tidelog quorum ' +
+    : 'Start the voters. Then start the lost controllers with empty disks and add them with "tidelog cluster quorum ' +
         'add-controller".';
 }

@@ -1,4 +1,4 @@
-/** Runs `tidelog restore` and explains the result and the next steps. */
+/** Runs `tidelog backup restore` and explains the result and the next steps. */
 import { splitList } from '@tidelog/config';
 import { counted, createNodeWorld } from '@tidelog/base';
 import { restoreCluster, type NodeConfig, type RestoredCluster } from '@tidelog/server';
@@ -82,8 +82,8 @@ function printRestored(
   const steps = [
     'Start this node.',
     others.length > 0 && `Start the brokers ${others.join(', ')} with empty log directories and this cluster ID.`,
-    quorum.kind !== 'static' && 'Add further controllers with "tidelog quorum add-controller".',
-    isReadOnly && 'Check the data. Unless this is a drill, run "tidelog remote promote" to resume the backup.',
+    quorum.kind !== 'static' && 'Add further controllers with "tidelog cluster quorum add-controller".',
+    isReadOnly && 'Check the data. Unless this is a drill, run "tidelog backup promote" to resume the backup.',
     'Restart the clients.',
   ];
   printLines(['', 'Next steps:']);

@@ -1,7 +1,7 @@
 /**
- * Interprets the options of `tidelog acls`, which are the same as those of kafka-acls. Principals, hosts, operations
- * and resources expand to all combinations. `--producer` and `--consumer` expand to the operations that such a client
- * needs.
+ * Interprets the options of `tidelog security acls`, which are the same as those of kafka-acls. Principals, hosts,
+ * operations and resources expand to all combinations. `--producer` and `--consumer` expand to the operations that such
+ * a client needs.
  */
 import type { Acl, AclFilter } from '@tidelog/client';
 

@@ -1,5 +1,13 @@
 /** Creates the client that the admin commands use. */
-import { Kafka, KafkaError, routeTo, type Cluster, type KafkaOptions, type RequestListener } from '@tidelog/client';
+import {
+  Kafka,
+  KafkaError,
+  routeTo,
+  type Cluster,
+  type ClusterDescription,
+  type KafkaOptions,
+  type RequestListener,
+} from '@tidelog/client';
 import { tidelogVersion } from '@tidelog/base';
 import { ApiVersions, ErrorCode, type Api } from '@tidelog/protocol';
 
@@ -68,4 +76,9 @@ export async function supportsApi({ cluster }: Kafka, api: Api, version: number)
 /** Returns the error for a feature that an older broker would ignore, or reject with a misleading error. */
 export function upgradeRequired(problem: string): KafkaError {
   return new KafkaError('UNSUPPORTED_VERSION', `${problem}. Upgrade the broker to use this feature`);
+}
+
+/** Describes the cluster, including its fenced brokers. */
+export function describeCluster({ admin }: Kafka): Promise<ClusterDescription> {
+  return admin.describeCluster({ includeFencedBrokers: true, ...noRetry });
 }

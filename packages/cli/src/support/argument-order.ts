@@ -12,17 +12,15 @@ export function reorderCommonOptions(args: readonly string[]): string[] {
   const kept: string[] = [];
   const moved: string[] = [];
   let at = 0;
-  for (let words = 0; at < args.length && words < 2;) {
+  while (at < args.length) {
     const argument = args[at] ?? '';
     const [name = ''] = argument.split('=', 1);
-    if (withoutValue.has(argument) || (withValue.has(name) && argument !== name)) moved.push(argument);
-    else if (withValue.has(argument)) moved.push(argument, ...args.slice(++at, at + 1));
-    else if (argument.startsWith('-')) break;
-    else {
-      kept.push(argument);
-      words++;
-    }
-    at++;
+    const isCommon = withValue.has(name) || withoutValue.has(name);
+    if (!isCommon && argument.startsWith('-')) break;
+    const length = withValue.has(argument) ? 2 : 1;
+    const target = isCommon ? moved : kept;
+    target.push(...args.slice(at, at + length));
+    at += length;
   }
   // Preserve the order, so that the last occurrence of a repeated option wins.
   return [...kept, ...moved, ...args.slice(at)];

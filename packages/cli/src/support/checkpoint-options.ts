@@ -1,4 +1,4 @@
-/** The options with which `restore`, `topics restore` and `remote verify` choose a checkpoint of the backup. */
+/** The options with which `backup restore`, `restore-topic` and `verify` choose a checkpoint of the backup. */
 import { durationMs } from '@tidelog/base/units';
 import { InvalidArgumentError, type Command } from 'commander';
 import { parseDate } from './dates.ts';

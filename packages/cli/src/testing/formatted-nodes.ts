@@ -15,8 +15,8 @@ import {
 import { createNodeWorld, must, silentLogger } from '@tidelog/base';
 import { MetricsRegistry, readIdentity, TidelogNode, type NodeOptions } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
-import { Command } from 'commander';
-import { addStorage } from '../commands/storage.ts';
+import type { Command } from 'commander';
+import { createProgram } from '../program.ts';
 
 const host = '127.0.0.1';
 const clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
@@ -70,7 +70,7 @@ export class FormattedNodes implements AsyncDisposable {
   }
 
   async format(id: number, ...flags: readonly string[]): Promise<void> {
-    await runCommand(addStorage, 'storage', 'format', '-c', this.#config(id), '-t', clusterId, ...flags);
+    await runCommand('storage', 'format', '-c', this.#config(id), '-t', clusterId, ...flags);
   }
 
   async start(id: number): Promise<TidelogNode> {
@@ -101,10 +101,18 @@ export class FormattedNodes implements AsyncDisposable {
 }
 
 /** Runs a CLI command in this process. A usage error is thrown instead of printed. */
-export async function runCommand(add: (program: Command) => void, ...args: readonly string[]): Promise<void> {
+export async function runCommand(...args: readonly string[]): Promise<void> {
   // Test files share a process, so an earlier command may have left its exit code.
   process.exitCode = undefined;
-  const program = new Command('tidelog').exitOverride().configureOutput({ outputError: () => undefined });
-  add(program);
+  const program = await createProgram(args[0]);
+  throwOnUsageError(program);
   await program.parseAsync(args, { from: 'user' });
+}
+
+function throwOnUsageError(command: Command): void {
+  command
+    .exitOverride()
+    .showHelpAfterError(false)
+    .configureOutput({ outputError: () => undefined });
+  for (const subcommand of command.commands) throwOnUsageError(subcommand);
 }

@@ -17,12 +17,7 @@ import { createNodeWorld, must } from '@tidelog/base';
 import { readIdentity } from '@tidelog/server';
 import { freePorts } from '@tidelog/testing';
 import { Links, TestNode } from '@tidelog/testing/internal';
-import { Command } from 'commander';
-import { addQuorum } from '../commands/quorum.ts';
-import { addRemote } from '../commands/remote.ts';
-import { addRestore } from '../commands/restore.ts';
-import { addStorage } from '../commands/storage.ts';
-import { addTopics } from '../commands/topics.ts';
+import { runCommand } from './formatted-nodes.ts';
 
 const host = '127.0.0.1';
 export const clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
@@ -115,9 +110,7 @@ export class RecoveryCluster implements AsyncDisposable {
 
   /** Runs a `tidelog` command in this process. */
   async run(...args: readonly string[]): Promise<void> {
-    const program = new Command('tidelog').exitOverride();
-    for (const add of [addQuorum, addRemote, addRestore, addStorage, addTopics]) add(program);
-    await program.parseAsync(args, { from: 'user' });
+    await runCommand(...args);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -184,7 +184,7 @@ export async function deleteRecords(
 /** DeleteRecords responses have no error message, so the client explains the errors that are specific to this API. */
 function deletionAdvice(errorCode: number, offset: number | undefined): string | undefined {
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-    return `Offset ${offset} is above the high watermark: use at most the partition's latest offset (tidelog offsets)`;
+    return `Offset ${offset} is above the high watermark: use at most the latest offset (tidelog topics offsets)`;
   }
   if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
     return 'The deletion may still take effect: check the leader and the controller quorum (tidelog doctor), and retry';

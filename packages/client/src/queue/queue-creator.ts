@@ -101,7 +101,7 @@ export function explainUnsupported(cause: unknown): never {
 
 function explainDenied(name: string, error: KafkaError): KafkaError {
   if (error.code !== 'TOPIC_AUTHORIZATION_FAILED') return error;
-  const grant = `tidelog acls create --allow-principal User:NAME --operation Create --topic ${name}`;
+  const grant = `tidelog security acls create --allow-principal User:NAME --operation Create --topic ${name}`;
   const text = `Cannot create queue ${name}: ${error.code}. Call queue.setUp() as an administrator, or run: ${grant}`;
   return new KafkaError(error.code, text, { cause: error });
 }

@@ -747,7 +747,7 @@ test('a missing permission stops a new worker with the command that grants it', 
   using _ = servers.intercept({ api: 'CreateTopics', error: 'TOPIC_AUTHORIZATION_FAILED' });
   const errors: unknown[] = [];
   const worker = kafka.queue('denied').work(() => undefined, { onError: (error) => errors.push(error) });
-  await expect(worker.ready()).rejects.toThrow(/tidelog acls create .* --topic denied/);
+  await expect(worker.ready()).rejects.toThrow(/tidelog security acls create .* --topic denied/);
   await expect(worker.closed).rejects.toBe(errors[0]);
   expect(worker.health().isHealthy).toBe(false);
 });

@@ -164,6 +164,6 @@ function otherGroupType(groupId: string, cause: unknown): KafkaError {
 
 function noShareGroups(cause: unknown): KafkaError {
   const needs = 'They require Tidelog or Apache Kafka 4.2 or later, with the feature share.version at 1 or higher';
-  const text = `The cluster does not support share groups. ${needs} (tidelog features, kafka-features)`;
+  const text = `The cluster does not support share groups. ${needs} (tidelog cluster features, kafka-features)`;
   return new KafkaError('UNSUPPORTED_VERSION', text, { cause });
 }

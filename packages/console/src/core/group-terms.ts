@@ -1,9 +1,8 @@
-/** The terms and commands that differ between consumer groups and share groups. */
+/** The terms that differ between consumer groups and share groups. */
 
 const consumerTerms = {
   section: 'groups',
   sectionTitle: 'Consumer groups',
-  command: 'groups',
   offset: 'Committed offset',
   deletion: "This deletes the group's committed offsets. Consumers that rejoin start according to auto.offset.reset.",
 };
@@ -11,7 +10,6 @@ const consumerTerms = {
 const shareTerms: typeof consumerTerms = {
   section: 'queues',
   sectionTitle: 'Share groups',
-  command: 'share-groups',
   offset: 'Start offset',
   deletion:
     "This deletes the group's start offsets and acknowledgements. Consumers that rejoin start according to " +

@@ -7,14 +7,15 @@ test('an ACL command quotes names and lists every operation', () => {
     return { ...acl, resourceType: 'GROUP', resourceName: '$(x)', operation } as const;
   });
   expect(aclCommand('delete', acls)).toBe(
-    "acls delete --deny-principal 'User:a b' --deny-host 10.0.0.7 --operation READ --operation DELETE " +
-      "--group '$(x)' --resource-pattern-type prefixed",
+    "tidelog security acls delete --deny-principal 'User:a b' --deny-host 10.0.0.7 --operation READ " +
+      "--operation DELETE --group '$(x)' --resource-pattern-type prefixed",
   );
 });
 
 test('a quota command distinguishes default entities and removed quotas', () => {
   const quotas = { producer_byte_rate: 1024, request_percentage: null };
   expect(quotaCommand({ entity: { user: null, clientId: 'app' }, quotas })).toBe(
-    'quotas set --user-defaults --client app --add-config producer_byte_rate=1024 --delete-config request_percentage',
+    'tidelog security quotas set --user-defaults --client app --add-config producer_byte_rate=1024 ' +
+      '--delete-config request_percentage',
   );
 });

@@ -16,7 +16,7 @@ export function aclCommand(subcommand: 'create' | 'delete', acls: readonly AclVi
   const { principal, permission, host, resourceType, resourceName, patternType } = acls[0];
   const prefix = `--${permission.toLowerCase()}`;
   return [
-    `acls ${subcommand} ${prefix}-principal ${shellWord(principal)}`,
+    `tidelog security acls ${subcommand} ${prefix}-principal ${shellWord(principal)}`,
     ...(host === '*' ? [] : [`${prefix}-host ${shellWord(host)}`]),
     ...acls.map(({ operation }) => `--operation ${operation}`),
     resourceType === 'CLUSTER' ? '--cluster' : `${resourceOptions[resourceType]} ${shellWord(resourceName)}`,
@@ -36,7 +36,7 @@ export function quotaCommand({ entity, quotas }: QuotaView): string {
   const set = Object.entries(quotas).flatMap(([key, value]) => (typeof value === 'number' ? `${key}=${value}` : []));
   const removed = Object.entries(quotas).flatMap(([key, value]) => (value === null ? key : []));
   return [
-    `quotas set ${entityOptions(entity)}`,
+    `tidelog security quotas set ${entityOptions(entity)}`,
     ...(set.length === 0 ? [] : [`--add-config ${set.join(',')}`]),
     ...(removed.length === 0 ? [] : [`--delete-config ${removed.join(',')}`]),
   ].join(' ');

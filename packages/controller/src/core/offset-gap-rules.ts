@@ -18,7 +18,7 @@ export function checkOffsetGapsConfig(image: MetadataImage, { topic, next }: Top
   return rejection(
     ErrorCode.INVALID_CONFIG,
     `${gapsKey} requires ${offsetGapsFeature} level 1. ` +
-      `Run "tidelog features upgrade --feature ${offsetGapsFeature}=1".`,
+      `Run "tidelog cluster features upgrade --feature ${offsetGapsFeature}=1".`,
   );
 }
 

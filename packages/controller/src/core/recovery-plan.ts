@@ -1,6 +1,7 @@
 /**
- * Plans the metadata changes of `tidelog quorum recover`. Without these changes, each broker would be removed from the
- * ISRs as it registers again. The last broker to register would then lead, even if its disk is empty or outdated.
+ * Plans the metadata changes of `tidelog cluster quorum recover`. Without these changes, each broker would be removed
+ * from the ISRs as it registers again. The last broker to register would then lead, even if its disk is empty or
+ * outdated.
  *
  * The recovered metadata may lack the last changes that the lost voters committed. The plan therefore also skips past
  * any leader epochs, producer IDs and schema IDs that may have been allocated since, because surviving replicas or

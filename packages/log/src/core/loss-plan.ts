@@ -28,7 +28,9 @@ export interface LossPlan {
   readonly reads: ReadPlan;
   /** An upload must wait if nothing in the bucket would show the loss. */
   readonly uploads: 'continue' | 'pauseTails' | 'pauseAll';
-  /** Before it leads, the last in-sync replica may restart its log from the backup, or stop until `accept-loss`. */
+  /**
+   * Before it leads, the last in-sync replica may restart its log from the backup, or stop until `topics accept-loss`.
+   */
   readonly election: 'lead' | 'restart' | 'stop';
   /** A download that replaces the log keeps the old files if they may have records that the backup lacks. */
   readonly oldFiles: 'delete' | 'keep';

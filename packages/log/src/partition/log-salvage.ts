@@ -1,5 +1,5 @@
 /**
- * Makes a log with missing or corrupt batches usable again, for `tidelog accept-loss`:
+ * Makes a log with missing or corrupt batches usable again, for `tidelog topics accept-loss`:
  *
  *    │ the backup, if there is one │ intact batches │ abort markers, empty batch │ intact batches │
  *

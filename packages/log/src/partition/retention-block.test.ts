@@ -18,7 +18,7 @@ test('a future timestamp is reported although the broker restarts more often tha
   await world.run(log.runRetention());
   await world.run(log.runRetention());
   expect(log.retentionBlockedBy).toEqual({ baseOffset: 0, nextOffset: 1, largestTimestamp: inMicroseconds });
-  expect(fixture.warnings).toEqual([expect.stringContaining('tidelog delete-records t:0 --before 1')]);
+  expect(fixture.warnings).toEqual([expect.stringContaining('tidelog topics delete-records t:0 --before 1')]);
 });
 
 test('alternating future and present timestamps do not cause a segment for each batch', async () => {

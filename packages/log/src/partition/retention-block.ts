@@ -30,7 +30,8 @@ export class RetentionBlock {
     this.#segment = segment;
     if (segment === undefined || !isNew) return;
     const { name, identity, context } = this.#log;
-    const command = `tidelog delete-records ${identity.topic}:${identity.partition} --before ${segment.nextOffset}`;
+    const partition = `${identity.topic}:${identity.partition}`;
+    const command = `tidelog topics delete-records ${partition} --before ${segment.nextOffset}`;
     context.logger.warn(
       { log: name, ...segment },
       `the records of ${name} do not expire, because the segment at offset ${segment.baseOffset} has the future ` +

@@ -1,6 +1,6 @@
 /**
- * Parses log files for `tidelog dump-log` without repairing, locking or writing them. It also reads Apache Kafka's
- * files. The functions return data, which the caller formats.
+ * Parses log files for `tidelog debug dump-log` without repairing, locking or writing them. It also reads Apache
+ * Kafka's files. The functions return data, which the caller formats.
  */
 import { basename } from 'node:path';
 import { Chunks, type Disk } from '@tidelog/base';

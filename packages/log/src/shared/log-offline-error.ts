@@ -21,8 +21,8 @@ export function corruptLogError(path: string, position: number, problem: string)
   // The metadata log has another remedy, which its owner adds.
   if (path.includes(`/${metadataTopic}-0/`)) return new LogOfflineError(detail, { path, position });
   const advice =
-    'Nothing was truncated. If no other replica has the records, restore the file or run "tidelog accept-loss" ' +
-    '(docs/operate/troubleshooting.md#corrupt-segment)';
+    'Nothing was truncated. If no other replica has the records, restore the file or run ' +
+    '"tidelog topics accept-loss" (docs/operate/troubleshooting.md#corrupt-segment)';
   return new LogOfflineError(`${detail}. ${advice}`, { path, position });
 }
 

@@ -35,7 +35,7 @@ export const remedies = {
   unusedTarget: 'If the target topic is no longer in use, save any records that only it has, and delete it',
   rollback: 'To copy the whole topic back, save any records that only the old cluster (--to) has, and delete it there',
   merge: 'To send all retained records of all topics again, stop the mirror and delete its _tidelog_mirror_ topic',
-  skip: 'If the source no longer needs it or any earlier record, "tidelog delete-records" skips it',
+  skip: 'If the source no longer needs it or any earlier record, "tidelog topics delete-records" skips it',
   cutOver: 'The target has been in use since the cutover, so keep both topics',
   changedOffsets:
     "Group offsets are translated. Before applications start on the target, delete Kafka Streams' state directories " +

@@ -1,4 +1,4 @@
-/** The APIs of `tidelog accept-loss`, which are specific to Tidelog. Each offset range is [from, to). */
+/** The APIs of `tidelog topics accept-loss`, which are specific to Tidelog. Each offset range is [from, to). */
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, string, uuid } from '../schema/field.ts';
 

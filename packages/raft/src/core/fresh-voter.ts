@@ -11,7 +11,7 @@
  *    fresh once its log has reached a high watermark that a leader established in its own epoch.
  * 3. An *authoritative* candidate does count provisional votes, because no other voter can have a committed record that
  *    it lacks. A voter is authoritative if it was the only voter before the static quorum grew, or if an operator chose
- *    it with `tidelog quorum recover`. It remains authoritative until a majority has caught up.
+ *    it with `tidelog cluster quorum recover`. It remains authoritative until a majority has caught up.
  *
  * A fresh voter persists its epoch and vote like any other voter, because a provisional vote can elect a leader. If it
  * forgot the epoch in a restart, it could help the previous leader to commit records.

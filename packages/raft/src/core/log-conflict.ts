@@ -7,8 +7,8 @@ import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { Member } from './member.ts';
 
 /**
- * `tidelog quorum recover` raises the epoch by at least twice this amount. Ordinary elections never put two replicas
- * this many epochs apart, so such a gap shows that a recovery has happened.
+ * `tidelog cluster quorum recover` raises the epoch by at least twice this amount. Ordinary elections never put two
+ * replicas this many epochs apart, so such a gap shows that a recovery has happened.
  */
 export const recoveryEpochGap = 100_000;
 

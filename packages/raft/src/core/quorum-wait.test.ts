@@ -33,7 +33,7 @@ test('a voter does not warn while it has a leader, and names its peers once the 
   expect(warningsOf(3)).toEqual([expect.stringMatching(/voter 1 .* is unreachable.*voter 2 .* must be running/)]);
 });
 
-test('all voters point to "tidelog quorum recover" after a majority has lost its disks', () => {
+test('all voters point to "tidelog cluster quorum recover" after a majority has lost its disks', () => {
   const { cluster, warningsOf } = staticQuorum();
   for (const id of [1, 2, 3]) cluster.start(id);
   cluster.runUntil(200);
@@ -42,5 +42,5 @@ test('all voters point to "tidelog quorum recover" after a majority has lost its
   for (const id of [1, 2, 3]) cluster.start(id);
   cluster.runUntil(10_000);
   expect(warningsOf(1)[0]).toContain('voter 2 at n2:9093 has a new disk');
-  for (const id of [1, 2, 3]) expect(warningsOf(id)[0]).toContain('run "tidelog quorum recover"');
+  for (const id of [1, 2, 3]) expect(warningsOf(id)[0]).toContain('run "tidelog cluster quorum recover"');
 });

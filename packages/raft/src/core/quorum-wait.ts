@@ -76,7 +76,8 @@ function advice({ isVoter, isFreshVoter, log, config, peers, peerStatuses }: Mem
   if (isFreshVoter || log.voters.size - count('fresh') < log.voters.majority) {
     return (
       'A voter with a new disk votes only after it has caught up with a leader. If a majority of the voters has ' +
-      'lost its disks, run "tidelog quorum recover" on a node that has the metadata (docs/operate/disaster-recovery.md)'
+      'lost its disks, run "tidelog cluster quorum recover" on a node that has the metadata ' +
+      '(docs/operate/disaster-recovery.md)'
     );
   }
   return (

@@ -13,8 +13,8 @@ export class LogConflictError extends Error {
     super(
       `the metadata log ${metadataDir} conflicts with the log of the quorum leader: ${detail}. No records were ` +
         'changed. If the running cluster is correct, move that directory out of the log directory and restart this ' +
-        'node. If this node has the correct metadata, stop all nodes and run "tidelog quorum recover" on it. See ' +
-        'docs/operate/disaster-recovery.md',
+        'node. If this node has the correct metadata, stop all nodes and run "tidelog cluster quorum recover" ' +
+        'on it. See docs/operate/disaster-recovery.md',
     );
   }
 }

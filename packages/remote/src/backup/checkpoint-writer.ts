@@ -170,8 +170,8 @@ export class CheckpointWriter {
       throw new BackupConflictError(
         `remote.storage.url has checkpoint ${own[0].sequence}, but this cluster's metadata ends at checkpoint ` +
           `${progress.sequence}, so its disks are from an earlier time. To get the newer data, move aside the log ` +
-          'directories of all nodes and run "tidelog restore". To keep these disks instead, run ' +
-          '"tidelog quorum recover --restored", start the cluster and run "tidelog remote promote"',
+          'directories of all nodes and run "tidelog backup restore". To keep these disks instead, run ' +
+          '"tidelog cluster quorum recover --restored", start the cluster and run "tidelog backup promote"',
       );
     }
     // The listing lacks the named checkpoint if only its copy is stored.

@@ -126,7 +126,7 @@ export class PrefixClaimer {
     } else if (hasAlwaysHadBucket(image) || stored.clusterId === clusterId) {
       throw new BackupConflictError(
         `remote.storage.url has a backup of cluster ${stored.clusterId}, but this cluster was not restored from it. ` +
-          'To recover the data, move all log directories aside and run "tidelog restore". To run a separate ' +
+          'To recover the data, move all log directories aside and run "tidelog backup restore". To run a separate ' +
           'cluster instead, give it its own prefix in remote.storage.url',
       );
     }

@@ -166,7 +166,7 @@ export async function readBackup(
   if (inTime.length > 0)
     throw new NoCheckpointError('no matching checkpoint is consistent: use --newest to accept a partial one');
   const oldest = new Date((all[0] ?? newest).time).toISOString();
-  throw new NoCheckpointError(`the history begins at ${oldest}: choose a time that "tidelog remote history" lists`);
+  throw new NoCheckpointError(`the history begins at ${oldest}: choose a time that "tidelog backup history" lists`);
 }
 
 /** Returns the last of the checkpoints that is readable together with its metadata. Adds the faults to `skipped`. */

@@ -28,7 +28,7 @@ test('an empty cluster stops, names the restore and leaves the backup of its pre
 
   await using empty = await BackedUpCluster.create(bucket, 1, { 'remote.gc.delay.ms': 10 });
   await empty.start().catch(() => undefined);
-  await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog restore"');
+  await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog backup restore"');
   expect(changesOf(bucket)).toEqual([]);
 });
 
@@ -44,7 +44,7 @@ test('a new cluster with another ID stops although a client has created a topic 
   await empty.start();
   await empty.kafka.admin.createTopics({ orders: {} });
   bucket.intercept = undefined;
-  await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog restore"');
+  await eventually(() => fatalErrorOf(empty)).toContain('run "tidelog backup restore"');
 });
 
 test('existing topics are backed up once the cluster has its own prefix, unless their configs prevent it', async () => {
@@ -107,7 +107,7 @@ test('a cluster whose disks are older than the backup stops and names the restor
   await cluster.stop(1);
   bucket.objects.set(`checkpoints/000001-000001000000-${clock.wall()}-1-consistent`, Buffer.alloc(0));
   await cluster.start().catch(() => undefined);
-  await eventually(() => fatalErrorOf(cluster)).toContain('run "tidelog restore"');
+  await eventually(() => fatalErrorOf(cluster)).toContain('run "tidelog backup restore"');
 });
 
 test('a cluster does not write to a prefix that lacks its claim', async () => {
@@ -144,7 +144,7 @@ test.each(['emptied', 'taken'])(
     await cluster.produce('orders', ['b']);
 
     const generation = state === 'emptied' ? 2 : 3;
-    expect(cluster.node(2).backup?.ownership.status.message).toContain('tidelog remote promote');
+    expect(cluster.node(2).backup?.ownership.status.message).toContain('tidelog backup promote');
     expect(await cluster.promote({ isForced: true })).toBe('');
     await cluster.backedUp();
     await eventually(() => verifyBackup(bucket)).toMatchObject({

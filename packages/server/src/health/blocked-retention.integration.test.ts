@@ -36,7 +36,7 @@ test.each([
 
   const { problem, remedy } = must((await findingsOf(cluster))[0]);
   expect(problem).toContain('clicks-0 do not expire, because the segment with the offsets 0 to');
-  const [command, before] = must(/tidelog delete-records clicks:0 --before (\d+)/.exec(remedy));
+  const [command, before] = must(/tidelog topics delete-records clicks:0 --before (\d+)/.exec(remedy));
   await admin.deleteRecords({ clicks: { 0: Number(before) } });
   await eventually(() => findingsOf(cluster)).toEqual([]);
   await eventually(() => log.logStartOffset).toBe(log.logEndOffset);

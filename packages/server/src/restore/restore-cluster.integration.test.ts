@@ -187,7 +187,7 @@ test('an interrupted restore prevents the start, and can be repeated', async () 
   await using cluster = await BackedUpCluster.create(bucket);
   vi.spyOn(cluster.disk(1), 'syncDirectory').mockRejectedValueOnce(new Error('interrupted'));
   await expect(cluster.restore()).rejects.toThrow('interrupted');
-  await expect(cluster.start()).rejects.toThrow('"tidelog restore" has not finished');
+  await expect(cluster.start()).rejects.toThrow('"tidelog backup restore" has not finished');
   expect(await cluster.restore()).toMatchObject({ kind: 'restored' });
   expect(await cluster.restore()).toEqual({ kind: 'alreadyRestored', generation: 3 });
   await cluster.start();

@@ -5,7 +5,8 @@ import { StorageError } from '../storage/storage.ts';
 
 export interface RestoreMarker {
   /**
-   * - `preparing`: `tidelog restore` is writing the metadata. Everything in the log directories is from that attempt.
+   * - `preparing`: `tidelog backup restore` is writing the metadata. Everything in the log directories is from that
+   * attempt.
    * - `done`: the node may start.
    */
   readonly step: 'preparing' | 'done';
@@ -33,5 +34,5 @@ export function checkNoInterruptedRestore(disk: Disk, config: NodeConfig): void 
     if (error instanceof DiskError) return;
     throw error;
   }
-  throw new StorageError(`"tidelog restore" has not finished in ${config.metadataLogDir}: run it again`);
+  throw new StorageError(`"tidelog backup restore" has not finished in ${config.metadataLogDir}: run it again`);
 }

@@ -1,4 +1,4 @@
-/** Prepares the log directories of the node on which `tidelog restore` runs. */
+/** Prepares the log directories of the node on which `tidelog backup restore` runs. */
 import { metadataTopic, metadataTopicId, type Disk } from '@tidelog/base';
 import { defaultLogConfig, ignoresCase, listJournalFiles, type LogStore } from '@tidelog/log';
 import { encodeRecord, type MetadataImage, type MetadataRecord } from '@tidelog/metadata';
@@ -60,8 +60,8 @@ export async function formatForRestore({ world, config }: OfflineNode, clusterId
 }
 
 /**
- * Writes the metadata log as `tidelog quorum recover` does, so that the other voters, whose logs are empty, elect this
- * node. `formerEpoch` is the quorum epoch of the backup.
+ * Writes the metadata log as `tidelog cluster quorum recover` does, so that the other voters, whose logs are empty,
+ * elect this node. `formerEpoch` is the quorum epoch of the backup.
  */
 export async function writeMetadataLog(
   { world, config }: OfflineNode,

@@ -51,7 +51,7 @@ export async function restoreTopic(
       damage === undefined ? '' : `. An unreadable checkpoint was skipped: ${damage.key}: ${damage.problem}`;
     throw new NoCheckpointError(
       `the checkpoint of ${new Date(checkpoint.time).toISOString()} has no tiered topic ${request.name}: choose a ` +
-        `time from "tidelog remote history", and add --newest if it is in a partial period${cause}`,
+        `time from "tidelog backup history", and add --newest if it is in a partial period${cause}`,
     );
   }
   const omitted = findOmittedTopic(backup, origin);
@@ -150,7 +150,7 @@ async function findLastBackupTime(
     if (world.clock.monotonic() < deadline) continue;
     throw new NoCheckpointError(
       `the search for ${name} among the deleted topics timed out: add --at with its LAST BACKUP from ` +
-        '"tidelog remote history"',
+        '"tidelog backup history"',
     );
   }
   return all.at(-1)?.time;

@@ -183,7 +183,7 @@ export class BackedUpCluster implements AsyncDisposable {
     });
   }
 
-  /** Runs `tidelog quorum recover` on node 1, by default with `--restored`. */
+  /** Runs `tidelog cluster quorum recover` on node 1, by default with `--restored`. */
   async recoverQuorum({ isRestored = true } = {}): Promise<void> {
     const world = { ...createWorld(), disk: this.disk(1) };
     const config = nodeConfigOf(toProperties(this.#settingsOf(1)));
@@ -238,7 +238,7 @@ export class BackedUpCluster implements AsyncDisposable {
     return (await this.send(RestoreTopic, { name, newName: name, configs: [], ...options })).errorMessage;
   }
 
-  /** Runs `tidelog accept-loss`. */
+  /** Runs `tidelog topics accept-loss`. */
   acceptLoss(topic: string, partition = 0, options: AcceptLossOptions = {}): Promise<AcceptedLoss> {
     return acceptLoss(this.kafka.cluster, { topic, partition }, options);
   }

@@ -6,7 +6,7 @@
  *      ▲                       │
  *      └────────onEntry────────┘  if the log is no prefix of the backup
  *
- * The phase `stop` ends only with the download, when `accept-loss` starts a new leader epoch.
+ * The phase `stop` ends only with the download, when `topics accept-loss` starts a new leader epoch.
  */
 import { assert, offsetsTopic, transactionTopic } from '@tidelog/base';
 import type { RemoteTopicImage } from '@tidelog/metadata';

@@ -40,7 +40,7 @@ function operatorOf(cluster: ProcessCluster) {
     awaitBackup: async (): Promise<void> => {
       const now = Date.now();
       const consistentAt = async () =>
-        (JSON.parse(await offline('remote verify --quick --json')) as { consistentAt: number }).consistentAt;
+        (JSON.parse(await offline('backup verify --quick --json')) as { consistentAt: number }).consistentAt;
       await expect.poll(consistentAt, polling).toBeGreaterThan(now);
     },
     loseDisks: async (...ids: readonly number[]): Promise<void> => {
@@ -118,10 +118,10 @@ test(
     await expect.poll(() => read('events'), polling).toEqual([]);
     await expect.poll(async () => (await read('prices')).every((line) => line.endsWith('wrong')), polling).toBe(true);
     await awaitBackup();
-    expect(await offline('remote history')).toMatch(/DELETED TOPIC.*orders/s);
-    await annotate(await online('topics restore orders'));
+    expect(await offline('backup history')).toMatch(/DELETED TOPIC.*orders/s);
+    await annotate(await online('backup restore-topic orders'));
     for (const topic of ['events', 'prices'])
-      await online(`topics restore ${topic} --at ${beforeMistakes} --as ${topic}-old`);
+      await online(`backup restore-topic ${topic} --at ${beforeMistakes} --as ${topic}-old`);
     const checkTopics = async (): Promise<void> => {
       for (const topic of ['orders', 'events-old', 'prices-old', 'single'])
         expect(await read(topic), topic).toEqual(original);
@@ -138,14 +138,14 @@ test(
     await expect.poll(() => load.committed.length, polling).toBeGreaterThan(promised.length);
     await loseDisks(1, 2, 3);
     load[Symbol.dispose]();
-    await annotate(await offline('restore'));
+    await annotate(await offline('backup restore'));
     await cluster.startAll();
     await checkTopics();
     const transactions = Map.groupBy(await read('ledger'), (line) => line.split(' ').at(-1));
     expect([...transactions.values()].filter(({ length }) => length !== partitions.length)).toEqual([]);
     expect(promised.filter((value) => !transactions.has(value))).toEqual([]);
-    await annotate(`${transactions.size} transactions are restored. ${await online('remote promote')}`);
+    await annotate(`${transactions.size} transactions are restored. ${await online('backup promote')}`);
     await awaitBackup();
-    expect(await offline('remote verify')).toMatch(/generation 2.*The backup is intact/s);
+    expect(await offline('backup verify')).toMatch(/generation 2.*The backup is intact/s);
   },
 );

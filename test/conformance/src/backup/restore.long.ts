@@ -75,8 +75,8 @@ for (const name of ['seaweedfs', 'rclone'] as const) {
       for (const node of cluster.nodes) rmSync(node.dataDirectory, { recursive: true });
 
       const { propertiesFile } = cluster.node(1);
-      expect(await tidelog('remote', 'verify', '-c', propertiesFile)).toContain('The backup is intact');
-      await annotate(await tidelog('restore', '-c', propertiesFile));
+      expect(await tidelog('backup', 'verify', '-c', propertiesFile)).toContain('The backup is intact');
+      await annotate(await tidelog('backup', 'restore', '-c', propertiesFile));
       const startedAt = performance.now();
       await cluster.startAll();
       await using kafka = new Kafka(cluster.bootstrap);

@@ -81,7 +81,7 @@ test('a cluster grows from one node to three and six, loses a broker, and shrink
 
   // The low throttle keeps the drain from completing before the failover.
   await operator.run(`${setDefault} --add-config balancer.throttled.rate=100`);
-  const draining = operator.run('tidelog brokers drain 4 5 --stall-timeout 3600');
+  const draining = operator.run('tidelog balancer drain 4 5 --stall-timeout 3600');
   await operator.waitFor('tidelog reassign list', 'drain');
   const controller = cluster.node((await kafka.admin.describeMetadataQuorum()).leaderId);
   await controller.signal('SIGKILL');

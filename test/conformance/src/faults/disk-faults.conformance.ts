@@ -233,7 +233,8 @@ test('a flipped bit below the recovery point takes the partition offline and is 
   flipBit(file, 1000);
   await node.signal('SIGKILL');
   await restart(node);
-  // The only replica was marked corrupt, so the operator must trigger an unclean election (tidelog leader-election).
+  // The only replica was marked corrupt, so the operator must trigger an unclean election (tidelog topics
+  // leader-election).
   const operator = new RawClient(node.port);
   const topicPartitions = [{ topic: 'corrupted', partitions: [0] }];
   await operator.request(ElectLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: waitTimeoutMs });

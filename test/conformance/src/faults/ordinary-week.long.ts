@@ -28,7 +28,7 @@ interface Week {
   readonly timeline: Timeline;
 }
 
-/** The options of `tidelog acls create` for each service. They grant only what the documentation requires. */
+/** The options of `tidelog security acls create` for each service. They grant only what the documentation requires. */
 const permissions = {
   checkout: ['--operation Write --topic item-orders'],
   sales: [
@@ -45,7 +45,7 @@ const days: Record<string, (week: Week) => Promise<void>> = {
     const { kafka } = cluster;
     for (const [service, grants] of Object.entries(permissions)) {
       await kafka.admin.alterUserScramCredentials({ [service]: { password: `${service}-secret` } });
-      for (const grant of grants) await cluster.run(`acls create --allow-principal User:${service} ${grant}`);
+      for (const grant of grants) await cluster.run(`security acls create --allow-principal User:${service} ${grant}`);
     }
     await kafka.admin.createTopics({ 'item-orders': { partitions: 6 }, 'priced-orders': { partitions: 6 } });
     await kafka.queue('receipts').setUp();
@@ -105,7 +105,7 @@ const days: Record<string, (week: Week) => Promise<void>> = {
     await timeline.fault(async () => {
       await cluster.run('topics delete priced-orders');
       await shop.stop('sales', 'billing');
-      await cluster.run('topics restore priced-orders --apply-offsets');
+      await cluster.run('backup restore-topic priced-orders --apply-offsets');
       await cluster.run('configs alter --topic priced-orders --add-config retention.ms=7d');
     });
     await shop.deploy(2, 'sales', 'billing');

@@ -25,7 +25,7 @@ function bucketAt(operator: Operator, name: string): { 'remote.storage.url': str
 
 /** Waits until the bucket has an intact backup of everything that was written before this call. */
 async function waitForBackup(operator: Operator): Promise<void> {
-  await operator.waitFor(`tidelog remote verify -c server.properties --json | jq -e '.consistentAt > ${Date.now()}'`);
+  await operator.waitFor(`tidelog backup verify -c server.properties --json | jq -e '.consistentAt > ${Date.now()}'`);
 }
 
 test(
@@ -44,12 +44,12 @@ test(
 
     await operator.run('tidelog topics delete orders');
     await operator.follow(backup, 'Before a recovery');
-    await operator.step(backup, 'tidelog topics restore orders --apply-offsets');
+    await operator.step(backup, 'tidelog backup restore-topic orders --apply-offsets');
     await operator.follow(backup, 'A topic was deleted');
     await operator.expectNumbers('orders', 100);
     await operator.produceNumbers('events', 100);
 
-    const disable = 'tidelog features disable --feature remote.storage.version';
+    const disable = 'tidelog cluster features disable --feature remote.storage.version';
     for (const topic of ['orders', 'events']) await operator.follow(tiering, 'Disabling tiering', { orders: topic });
     await expect(operator.step(tiering, disable)).rejects.toThrow('__consumer_offsets');
     await operator.follow(tiering, 'Disabling tiering', { orders: '__consumer_offsets' });
@@ -68,7 +68,7 @@ test('a cluster survives a wrong URL, moves to another bucket and passes a drill
   await restart([node], bucketAt(operator, 'old'));
   await operator.run('tidelog topics create orders -c local.retention.ms=1');
   await operator.produceNumbers('orders', 100);
-  await operator.waitFor('tidelog offsets orders --time earliest-local', '100');
+  await operator.waitFor('tidelog topics offsets orders --time earliest-local', '100');
   await waitForBackup(operator);
 
   // An outdated copy is the one wrong prefix that a node can take for its own.
@@ -77,7 +77,7 @@ test('a cluster survives a wrong URL, moves to another bucket and passes a drill
   node.configure(bucketAt(operator, 'wrong'));
   await start(node);
   await operator.run('tidelog produce orders 101');
-  await operator.waitFor('tidelog offsets orders --time earliest-local', '101');
+  await operator.waitFor('tidelog topics offsets orders --time earliest-local', '101');
   await waitForBackup(operator);
   await node.signal('SIGTERM');
   await operator.run('cp -r wrong/topics wrong/tails old');
@@ -95,7 +95,7 @@ test('a cluster survives a wrong URL, moves to another bucket and passes a drill
 
   await using drill = await ProcessCluster.prepare({ brokers: 1, settings: bucketAt(operator, 'new') });
   using drillOperator = new Operator(drill.bootstrap, { 'drill.properties': drill.node(1).propertiesFile });
-  await drillOperator.step(backup, 'tidelog restore -c drill.properties --force');
+  await drillOperator.step(backup, 'tidelog backup restore -c drill.properties --force');
   await drill.startAll();
   await drillOperator.expectNumbers('orders', 102);
 });
@@ -118,7 +118,7 @@ test('a cluster keeps the data of a volume snapshot, and resumes its backup', re
 
   await operator.follow('docs/operate/disaster-recovery.md', 'Restoring volume snapshots');
   await start(node);
-  await operator.step(backup, 'tidelog remote promote');
+  await operator.step(backup, 'tidelog backup promote');
   await operator.run('tidelog produce orders 101');
   await waitForBackup(operator);
   await operator.follow(backup, 'Records were deleted or overwritten', {

@@ -137,10 +137,10 @@ test('the guide erases a key, a range of offsets and a topic everywhere', { time
   expect(await run(source, 'doctor')).not.toContain('stray');
   const config = ['-c', source.node(1).propertiesFile];
   const oldestTime = async (): Promise<number | undefined> => {
-    const history = await tidelog('remote', 'history', '--json', ...config);
+    const history = await tidelog('backup', 'history', '--json', ...config);
     return (JSON.parse(history) as { periods: { from: number }[] }).periods[0]?.from;
   };
   await expect.poll(oldestTime, { timeout: 10 * minute, interval: 30_000 }).toBeGreaterThan(shortenedAt + 5 * minute);
   expect(await textsIn(bucket.path)).toEqual(kept);
-  expect(await tidelog('remote', 'verify', ...config)).toContain('The backup is intact');
+  expect(await tidelog('backup', 'verify', ...config)).toContain('The backup is intact');
 });

@@ -48,7 +48,7 @@ test('six brokers on three hosts move from a static quorum to dedicated controll
     node.spawn();
   }
   for (const [i, node] of dedicated.entries()) {
-    await operator.waitFor('tidelog quorum describe', new RegExp(`${node.nodeId} +observer`));
+    await operator.waitFor('tidelog cluster quorum describe', new RegExp(`${node.nodeId} +observer`));
     const quorum = await kafka.admin.describeMetadataQuorum();
     await operator.follow(guide, 'Moving to dedicated controllers', {
       '--controller-id 101': `--controller-id ${node.nodeId}`,

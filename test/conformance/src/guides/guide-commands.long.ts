@@ -195,7 +195,7 @@ test("a node with the guide's SASL settings manages users, tokens and ACLs", req
     await operator.follow(security, 'Managing SCRAM users', { 'set alice': `set ${user} <<< secret` });
   }
 
-  const hmac = `"$(tidelog tokens list --command-config alice.properties --json | jq -r '.[0].hmac')"`;
+  const hmac = `"$(tidelog security tokens list --command-config alice.properties --json | jq -r '.[0].hmac')"`;
   expect(await operator.follow(security, 'Delegation tokens', { "'<HMAC>'": hmac })).toContain('valid until');
 
   await operator.follow(security, 'Managing ACLs', { '--topic': '--command-config admin.properties --topic' });
@@ -233,7 +233,7 @@ test('Prometheus scrapes a node with the metrics token', requireTools('prometheu
 
 test('fish and zsh complete a subcommand', requireTools('fish', 'zsh'), async () => {
   using operator = new Operator('');
-  expect(await operator.run(`fish -c 'tidelog completion fish | source; complete -C "tidelog brokers reb"'`)).toMatch(
+  expect(await operator.run(`fish -c 'tidelog completion fish | source; complete -C "tidelog balancer reb"'`)).toMatch(
     /^rebalance/,
   );
   // zsh completes only in a terminal. After the Tab, Ctrl-A moves to the start of the line.
@@ -242,8 +242,8 @@ test('fish and zsh complete a subcommand', requireTools('fish', 'zsh'), async ()
     String.raw`zmodload zsh/zpty
     zpty shell zsh -f
     zpty -w shell 'bindkey -e; autoload compinit; compinit -uD; source <(tidelog completion zsh)'
-    zpty -w shell $'tidelog brokers reb\t > completed; exit\C-aecho '
+    zpty -w shell $'tidelog balancer reb\t > completed; exit\C-aecho '
     zpty -r shell`,
   );
-  expect(await operator.run('zsh -f complete.zsh >&2 || true; cat completed')).toBe('tidelog brokers rebalance\n');
+  expect(await operator.run('zsh -f complete.zsh >&2 || true; cat completed')).toBe('tidelog balancer rebalance\n');
 });

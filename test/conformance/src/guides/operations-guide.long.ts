@@ -145,7 +145,7 @@ test('a disk is emptied and removed', async () => {
   await operator.produceNumbers('orders', 1000);
 
   await operator.follow(operations, 'Moving replicas between disks');
-  await operator.run('tidelog configs alter --broker 1 --delete-config cordoned.log.dirs');
+  await operator.run('tidelog balancer cancel --drain 1');
   await restart([node], { 'log.dirs': disks['/data/b'] });
   await operator.expectNumbers('orders', 1000);
 });
@@ -167,7 +167,7 @@ test('a dynamic quorum replaces the disk of a controller, and then retires it', 
   await using cluster = await startCluster({ brokers: 3 });
   using operator = new Operator(cluster.node(1).bootstrap);
   await operator.produceNumbers('orders', 10);
-  await operator.step('docs/operate/upgrading.md', 'tidelog features upgrade --feature kraft.version=1');
+  await operator.step('docs/operate/upgrading.md', 'tidelog cluster features upgrade --feature kraft.version=1');
   const node = cluster.node(3);
   const voter = (): string => `--controller-id 3 --controller-directory-id=${directoryId(node)}`;
   await node.signal('SIGKILL');
@@ -181,12 +181,12 @@ test('a dynamic quorum replaces the disk of a controller, and then retires it', 
   const doctor = 'tidelog doctor --json || true';
   await operator.waitFor(doctor, 'has a new disk');
   // The nodes' reports in the output repeat the finding.
-  const commands = new Set((await operator.run(doctor)).match(/tidelog quorum \w+-controller [^\\]+/g));
+  const commands = new Set((await operator.run(doctor)).match(/tidelog cluster quorum \w+-controller [^\\]+/g));
   await operator.run([...commands].join('\n'));
-  await operator.waitFor('tidelog quorum describe', new RegExp(`3 +voter .*${directoryId(node)}`));
+  await operator.waitFor('tidelog cluster quorum describe', new RegExp(`3 +voter .*${directoryId(node)}`));
   await operator.waitForReplicas();
 
-  await operator.run(`tidelog quorum remove-controller ${voter()}`);
+  await operator.run(`tidelog cluster quorum remove-controller ${voter()}`);
   await node.signal('SIGTERM');
   await operator.step(operations, 'tidelog cluster unregister-controller --id 4', { '--id 4': '--id 3' });
   await operator.expectNumbers('orders', 10);

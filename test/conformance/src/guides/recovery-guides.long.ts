@@ -50,7 +50,7 @@ test("a new controller recovers the quorum from a broker's metadata", async () =
   await broker.signal('SIGKILL');
 
   cpSync(broker.propertiesFile, operator.path('broker.properties'));
-  await operator.run('tidelog quorum recover -c broker.properties --dry-run');
+  await operator.run('tidelog cluster quorum recover -c broker.properties --dry-run');
   await controller.format();
   rmSync(metadataOf(controller), { recursive: true, force: true });
   cpSync(metadataOf(broker), metadataOf(controller), { recursive: true });
@@ -75,7 +75,7 @@ test('a node that stopped with conflicting metadata becomes the only survivor', 
   await survivor.signal('SIGTERM');
   await loseDisks(cluster.node(3));
   cpSync(outdated.propertiesFile, operator.path('outdated.properties'));
-  await operator.run('tidelog quorum recover -c outdated.properties');
+  await operator.run('tidelog cluster quorum recover -c outdated.properties');
   await start(...others);
   await expect(start(survivor)).rejects.toThrow('conflicts with the log of the quorum leader');
   expect(existsSync(join(metadataOf(survivor), 'log-conflict'))).toBe(true);
@@ -97,9 +97,9 @@ test('an unclean election recovers the records of an out-of-sync replica', async
   await loseDisks(cluster.node(3));
 
   cluster.node(2).spawn();
-  await operator.waitFor('tidelog log-dirs --partitions', 'orders');
+  await operator.waitFor('tidelog disks list --partitions', 'orders');
   await operator.follow(troubleshooting, 'No in-sync replica remains');
-  await operator.step(troubleshooting, 'tidelog brokers drain 3');
+  await operator.step(troubleshooting, 'tidelog balancer drain 3');
   await operator.step(troubleshooting, 'tidelog cluster unregister --id 3');
   await operator.waitForReplicas();
   await operator.expectNumbers('orders', 100);
@@ -177,7 +177,7 @@ test('a broken disk is replaced, and later removed from log.dirs', async () => {
     node.configure(changes);
     await start(node);
     await operator.waitForReplicas();
-    await operator.run('tidelog leader-election --election-type preferred --topic orders --partition 0');
+    await operator.run('tidelog topics leader-election --election-type preferred --topic orders --partition 0');
     await operator.expectNumbers('orders', 100);
   }
 });

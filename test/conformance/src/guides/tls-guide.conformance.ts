@@ -1,4 +1,7 @@
-/** Checks what the security guide and the threat model state about mutual TLS, on the node of `tidelog certs dev`. */
+/**
+ * Checks what the security guide and the threat model state about mutual TLS, on the node of
+ * `tidelog security certs dev`.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { silentLogger } from '@tidelog/base';
 import { Kafka } from '@tidelog/client';
@@ -19,7 +22,7 @@ async function startNode(...settings: readonly string[]) {
   const [port, controllerPort] = await freePorts(2);
   const brokers = `localhost:${port}`;
   const operator = new Operator(brokers);
-  await operator.step(page, 'tidelog certs dev');
+  await operator.step(page, 'tidelog security certs dev');
   await operator.run(`
     sed -i.orig 's/:9093/:${port}/; s/:9094/:${controllerPort}/' certs/*.properties
     echo '${['http.listeners=', 'admin.listeners=', ...settings].join('\n')}' >> certs/server.properties`);
@@ -50,7 +53,7 @@ test('a node with development certificates serves its client, and loads a rotate
   const { operator, listTopics } = await startNode();
   const listAtNewName = () => listTopics('certs/admin.pem', 'kafka.example');
   await expect(listAtNewName()).rejects.toThrow();
-  await operator.run('tidelog certs dev --host kafka.example');
+  await operator.run('tidelog security certs dev --host kafka.example');
   await expect.poll(listAtNewName, pollOptions).toEqual(['hello']);
 });
 
@@ -60,7 +63,7 @@ test('AlterConfigs on the cluster can trust another CA and turn off client certi
     'ssl.principal.mapping.rules=RULE:.*CN=([a-z]+).*/$1/',
     'super.users=User:admin;User:node',
   );
-  await operator.run('tidelog certs dev --user mallory');
+  await operator.run('tidelog security certs dev --user mallory');
   const subject = { organization: 'mallory', days: 1 };
   const ownCa = await createCertificateAuthority({ ...subject, commonName: 'CA' });
   const forged = await issueCertificate(ownCa, { ...subject, commonName: 'admin' });

@@ -75,6 +75,6 @@ test('an upgrade that drops the URL of the bucket is rejected', requireKubernete
   await using release = new KubernetesRelease({ replicas: 1 });
   await release.install();
   await release.upgrade('config.remote\\.storage\\.url=file:///var/lib/kafka/data/bucket');
-  await poll(() => release.tidelog('features describe')).toMatch(/remote\.storage\.version +0 +\d+ +[1-9]/);
+  await poll(() => release.tidelog('cluster features describe')).toMatch(/remote\.storage\.version +0 +\d+ +[1-9]/);
   await expect(release.upgrade()).rejects.toThrow(/remoteStorage\.url is required.*was rejected/s);
 });

@@ -42,7 +42,7 @@ test.for(['in a new namespace', 'with fewer pods'])('a backup is restored %s', r
   await load.stop();
 
   const stoppedAt = Number(await release.kubectl('exec tidelog-0 -- date +%s%3N'));
-  const verify = 'remote verify -c /etc/tidelog/config/tidelog-0.properties --quick --json';
+  const verify = 'backup verify -c /etc/tidelog/config/tidelog-0.properties --quick --json';
   await poll(async () => JSON.parse(await release.tidelog(verify)).consistentAt).toBeGreaterThan(stoppedAt);
   await release.kubectl('create job verify --from cronjob/tidelog-verify');
   await release.kubectl('wait job/verify --for condition=Complete --timeout 2m');
@@ -72,7 +72,7 @@ test.for([true, false])(
     await release.kubectl('delete statefulset tidelog --cascade=foreground');
     await release.kubectl('delete pvc data-tidelog-{1,2}');
     await release.upgrade('', '');
-    await poll(() => release.kubectl('logs tidelog-1')).toContain('tidelog quorum recover');
+    await poll(() => release.kubectl('logs tidelog-1')).toContain('tidelog cluster quorum recover');
     await release.follow('Lost majority');
     await poll(() => release.tidelog('topics describe --under-replicated-partitions')).not.toContain('REPLICAS');
     await load.verify();

@@ -58,7 +58,7 @@ async function rejectIncompatibleSecurity(release: KubernetesRelease): Promise<v
   await expect(release.upgrade('sasl.mechanisms={PLAIN,SCRAM-SHA-512}')).rejects.toThrow('The upgrade was rejected');
   await expect(release.upgrade('sasl.mechanisms={PLAIN}')).rejects.toThrow('must include SCRAM-SHA-512');
   await expect(release.upgrade('sasl.nodeUser=admin')).rejects.toThrow('still authenticates as tidelog');
-  await release.kubectl('exec -i tidelog-0 -- tidelog users set guest <<<guest-password');
+  await release.kubectl('exec -i tidelog-0 -- tidelog security users set guest <<<guest-password');
   await release.kubectl('create secret generic guests --from-literal=users=guest=guest-password');
   const asGuest = 'sasl.secretName=guests,sasl.nodeUser=guest,sasl.standbyNodeUser=tidelog';
   await expect(release.upgrade(asGuest)).rejects.toThrow(/CLUSTER_AUTHORIZATION_FAILED.*The upgrade was rejected/s);

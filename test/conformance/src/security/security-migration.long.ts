@@ -161,7 +161,7 @@ test.each(['static', 'dynamic'])(
 
 /** Upgrades to a dynamic quorum, which stores the voters in the metadata log instead of the configuration. */
 async function upgradeQuorum(bootstrap: string): Promise<void> {
-  const upgrade = ['features', 'upgrade', '--feature', 'kraft.version=1', '--bootstrap-server', bootstrap];
+  const upgrade = ['cluster', 'features', 'upgrade', '--feature', 'kraft.version=1', '--bootstrap-server', bootstrap];
   await runProgram(tidelogCommand(...upgrade));
 }
 

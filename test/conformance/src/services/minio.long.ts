@@ -94,12 +94,12 @@ test('a backup through a proxy survives delete markers and a key rotation, and p
   await rotateTo('second');
   await operator.run(`${mc} admin user remove store first`);
   await operator.produceNumbers('orders', 1000);
-  await operator.waitFor(`tidelog remote verify -c drill.properties --json | jq -e '.consistentAt > ${Date.now()}'`);
+  await operator.waitFor(`tidelog backup verify -c drill.properties --json | jq -e '.consistentAt > ${Date.now()}'`);
   expect(await operator.run(`${mc} stat --recursive store/my-bucket/production/tails/`)).toContain('SSE-KMS');
 
   await createUser(operator, 'reader', 's3:PutObject', 's3:DeleteObject');
   const asReader = { 'tidelog ': `${keysOf('reader').join(' ')} tidelog ` };
-  await operator.step('docs/operate/backup.md', 'tidelog restore -c drill.properties --force', asReader);
+  await operator.step('docs/operate/backup.md', 'tidelog backup restore -c drill.properties --force', asReader);
   drill.node(1).runtime = withEnvironment(['-uCLUSTER_ID', ...keysOf('reader')]);
   await drill.startAll();
   using checker = new Operator(drill.bootstrap);

@@ -61,11 +61,11 @@ test('a node is installed, restarted, upgraded, mirrored and restored under syst
   await host.run('systemctl stop tidelog-mirror; systemctl stop tidelog@4');
 
   const config = '-c /etc/tidelog/server.properties';
-  await host.waitFor(`tidelog remote verify ${config} --json | jq -e '.consistentAt > ${Date.now()}'`);
+  await host.waitFor(`tidelog backup verify ${config} --json | jq -e '.consistentAt > ${Date.now()}'`);
   expect(await host.run('systemctl stop tidelog; systemctl show tidelog --property Result')).toContain('success');
   await host.run(`
     rm -r /var/lib/tidelog/data
-    sudo -u tidelog tidelog restore ${config} --force
+    sudo -u tidelog tidelog backup restore ${config} --force
     systemctl start tidelog`);
   await host.waitFor(hasOrders());
 

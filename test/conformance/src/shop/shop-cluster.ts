@@ -41,7 +41,7 @@ export class ShopCluster implements AsyncDisposable {
 
   /** Writes the certificates and the configuration into a project that has the packages installed. */
   static async prepare(project: string): Promise<ShopCluster> {
-    await tidelog(project, 'certs dev');
+    await tidelog(project, 'security certs dev');
     const settings = {
       ...securitySettings(project),
       ...replicationSettings(3),
@@ -79,9 +79,9 @@ export class ShopCluster implements AsyncDisposable {
     );
   }
 
-  /** Runs `tidelog remote verify`. Rejects if the backup is not intact. */
+  /** Runs `tidelog backup verify`. Rejects if the backup is not intact. */
   async verifyBackup(): Promise<{ readonly consistentAt: number }> {
-    const output = await tidelog(this.#project, `remote verify --json -c ${this.processes.node(1).propertiesFile}`);
+    const output = await tidelog(this.#project, `backup verify --json -c ${this.processes.node(1).propertiesFile}`);
     return JSON.parse(output) as { consistentAt: number };
   }
 

@@ -1,6 +1,7 @@
 /**
- * Runs `tidelog dump-log` on files written by Apache Kafka, covering every codec, an idempotent producer, transactions
- * and multiple segments. It must count all produced records, report no problems in valid files, and detect corruption.
+ * Runs `tidelog debug dump-log` on files written by Apache Kafka, covering every codec, an idempotent producer,
+ * transactions and multiple segments. It must count all produced records, report no problems in valid files, and detect
+ * corruption.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -59,7 +60,7 @@ describe('dump-log on files written by Apache Kafka', requireTools('kafka'), () 
   };
 
   const dump = async (...args: string[]): Promise<Record<string, unknown>[]> => {
-    const text = await runProgram({ ...tidelogCommand('dump-log', '--json', ...args), mayFail: true });
+    const text = await runProgram({ ...tidelogCommand('debug', 'dump-log', '--json', ...args), mayFail: true });
     return text
       .split('\n')
       .filter(Boolean)

@@ -1,6 +1,6 @@
 /**
- * Tests `tidelog storage format` and `tidelog quorum` with a dynamic quorum. The quorum starts with one controller,
- * grows to three, and then removes the first.
+ * Tests `tidelog storage format` and `tidelog cluster quorum` with a dynamic quorum. The quorum starts with one
+ * controller, grows to three, and then removes the first.
  */
 import { clusterId, ProcessCluster, tidelogCommand } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -12,7 +12,7 @@ let cluster: ProcessCluster;
 const tidelog = (...args: string[]): Promise<string> => runProgram(tidelogCommand(...args));
 
 const quorum = (via: number, ...args: string[]): Promise<string> =>
-  tidelog('quorum', ...args, '--bootstrap-server', cluster.node(via).bootstrap);
+  tidelog('cluster', 'quorum', ...args, '--bootstrap-server', cluster.node(via).bootstrap);
 
 const voterKeyOf = async (id: number): Promise<string[]> => {
   const info = await tidelog('storage', 'info', '-c', cluster.node(id).propertiesFile, '--json');

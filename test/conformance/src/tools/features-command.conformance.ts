@@ -1,4 +1,4 @@
-/** Tests describing, upgrading and downgrading features with `tidelog features` on one broker. */
+/** Tests describing, upgrading and downgrading features with `tidelog cluster features` on one broker. */
 import { tidelogCommand, type ProcessCluster } from '@tidelog/harness';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runProgram } from '../support/run-program.ts';
@@ -10,7 +10,7 @@ beforeAll(async () => (cluster = await startCluster({ brokers: 1 })));
 afterAll(async () => await cluster?.[Symbol.asyncDispose]());
 
 async function features(...args: string[]): Promise<string> {
-  return await runProgram(tidelogCommand('features', ...args, '--bootstrap-server', cluster.bootstrap));
+  return await runProgram(tidelogCommand('cluster', 'features', ...args, '--bootstrap-server', cluster.bootstrap));
 }
 
 async function levels(): Promise<Record<string, number>> {

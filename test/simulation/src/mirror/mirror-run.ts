@@ -83,7 +83,7 @@ export class MirrorRun {
 
   /** Only these commands may be needed to make the start offsets equal. */
   async #runPrintedDeletions(warnings: readonly string[]): Promise<void> {
-    const commands = warnings.join().matchAll(/"tidelog delete-records (\S+):(\d+) --before (\d+)"/g);
+    const commands = warnings.join().matchAll(/"tidelog topics delete-records (\S+):(\d+) --before (\d+)"/g);
     for (const [, topic, partition, offset] of commands) {
       await this.#target.admin.deleteRecords({ [must(topic)]: { [Number(partition)]: Number(offset) } });
     }

@@ -1,4 +1,4 @@
-/** Computes one frame of `tidelog top`: topic throughput and consumer group lag. */
+/** Computes one frame of `tidelog debug top`: topic throughput and consumer group lag. */
 import type { Millis } from '@tidelog/base';
 
 /** The state of all topics and groups at one point in time. */

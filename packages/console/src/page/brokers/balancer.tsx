@@ -24,7 +24,7 @@ export function Balancer(): JSX.Element {
     <section class="balancer">
       <h2>Balancer</h2>
       <Loaded resource={balancer}>{(data) => <Status balancer={data} />}</Loaded>
-      <CommandFooter text="balancer status" />
+      <CommandFooter text="tidelog balancer status" />
     </section>
   );
 }
@@ -103,7 +103,7 @@ export function Waits({ waits }: { waits: readonly BalancerWait[] }): JSX.Elemen
                 `, including ${partitions.map((one) => `${one.topic}-${one.partition}`).join(', ')}`}
             </p>
           )}
-          {command !== '' && <Command text={command.replace(/^tidelog /, '')} />}
+          {command !== '' && <Command text={command} />}
         </div>
       ))}
     </>
@@ -135,7 +135,7 @@ function DrainedBroker({ nodeId }: { nodeId: number }): JSX.Element {
       </p>
       <p class="quiet">To decommission the broker, stop it and unregister it.</p>
       <div class="fields">
-        <Command text={`cluster unregister --id ${nodeId}`} />
+        <Command text={`tidelog cluster unregister --id ${nodeId}`} />
         <ActionDialog
           kind="plain"
           label="Uncordon"
@@ -145,7 +145,7 @@ function DrainedBroker({ nodeId }: { nodeId: number }): JSX.Element {
             path: pathOf('brokers', String(nodeId), 'configs'),
             method: 'PATCH',
             body: { 'cordoned.log.dirs': null },
-            command: `configs alter --broker ${nodeId} --delete-config cordoned.log.dirs`,
+            command: `tidelog balancer cancel --drain ${nodeId}`,
           })}
         >
           <p>The broker gets new partitions again. To move existing ones to it, rebalance the brokers afterward.</p>

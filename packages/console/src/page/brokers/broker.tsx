@@ -48,7 +48,7 @@ export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
       {broker !== undefined && (
         <footer>
           <span class="quiet">To move all partitions off this broker:</span>{' '}
-          <Command text={`brokers drain ${nodeId}`} />
+          <Command text={`tidelog balancer drain ${nodeId}`} />
         </footer>
       )}
       <section class="part">

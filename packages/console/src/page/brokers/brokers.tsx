@@ -45,14 +45,14 @@ export function Brokers(): JSX.Element {
         ) : (
           <Loaded resource={quorum}>{(data) => <Quorum quorum={data} />}</Loaded>
         )}
-        <CommandFooter text="quorum describe" />
+        <CommandFooter text="tidelog cluster quorum describe" />
       </section>
       <section class="part">
         <h2>Log directories</h2>
         <Loaded resource={directories}>
           {(data) => <Directories directories={data} brokers={cluster?.brokers} />}
         </Loaded>
-        <CommandFooter text="log-dirs" />
+        <CommandFooter text="tidelog disks list" />
       </section>
       <RemoteStorageTable storage={cluster?.remoteStorage} isStale={problem !== undefined} />
     </>

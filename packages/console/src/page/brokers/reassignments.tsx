@@ -32,7 +32,7 @@ export function Reassignments(): JSX.Element {
       <Loaded resource={reassignments}>
         {(data) => (data.length === 0 ? <Empty title="No partition is being reassigned." /> : <Progress all={data} />)}
       </Loaded>
-      <CommandFooter text="reassign list" />
+      <CommandFooter text="tidelog reassign list" />
     </>
   );
 }

@@ -7,7 +7,7 @@ import { Loaded } from '../components/loaded.tsx';
 import { useResource } from '../data/use-resource.ts';
 import { Waits } from './balancer.tsx';
 
-const change: Change = { path: '/rebalance', method: 'POST', command: 'brokers rebalance' };
+const change: Change = { path: '/rebalance', method: 'POST', command: 'tidelog balancer rebalance' };
 
 export function StartRebalance(): JSX.Element {
   return (

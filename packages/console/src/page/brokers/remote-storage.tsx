@@ -92,7 +92,7 @@ export function RemoteStorageTable({ storage, isStale }: Props): JSX.Element | n
           })}
         </tbody>
       </table>
-      <CommandFooter text="remote status" />
+      <CommandFooter text="tidelog backup status" />
     </section>
   );
 }

@@ -8,7 +8,7 @@ import { useCopy } from './use-copy.ts';
 
 export function Command({ text: command }: { text: string }): JSX.Element {
   const { isCopied, copy } = useCopy();
-  const text = `tidelog ${command}${useBootstrapOption()}`;
+  const text = `${command}${useBootstrapOption()}`;
   return (
     <button type="button" class="command" onClick={() => copy(text)} title="Copy this command">
       <code>{text}</code>

@@ -69,7 +69,7 @@ export function SettingsTable({ path, option }: SettingsProps): JSX.Element {
                 </button>
               </p>
             )}
-            <CommandFooter text={`configs describe ${option}`} />
+            <CommandFooter text={`tidelog configs describe ${option}`} />
           </>
         );
       }}
@@ -176,9 +176,7 @@ function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { sett
         onConfirm={confirm}
         onCancel={preview.reset}
       />
-      <Command
-        text={`configs alter ${option} --add-config ${shellWord(`${name}=${text.includes(',') ? `[${text}]` : text}`)}`}
-      />
+      <Command text={`tidelog configs alter ${option} --add-config ${assignmentOf(name, text)}`} />
     </form>
   );
 }
@@ -213,4 +211,9 @@ function ValueField({
       onInput={({ currentTarget }) => onChange(currentTarget.value)}
     />
   );
+}
+
+/** Formats a value of `--add-config`, in which a list needs brackets. */
+function assignmentOf(name: string, value: string): string {
+  return shellWord(value.includes(',') ? `${name}=[${value}]` : `${name}=${value}`);
 }

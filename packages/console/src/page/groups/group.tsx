@@ -55,11 +55,11 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
             <Offsets group={data} />
             {data.members.length > 0 && <Members group={data} />}
             <footer>
-              <Command text={`${terms.command} describe --group ${shellWord(groupId)}`} />
+              <Command text={`tidelog groups describe --group ${shellWord(groupId)}`} />
               <ConfirmByName
                 label="Delete group"
                 name={groupId}
-                command={`${terms.command} delete ${shellWord(groupId)}`}
+                command={`tidelog groups delete ${shellWord(groupId)}`}
                 action={remove}
               >
                 {terms.deletion}

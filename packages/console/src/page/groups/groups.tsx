@@ -31,13 +31,13 @@ export function Groups(): JSX.Element {
           if (data.length === 0) {
             if (hasOffline) return <Empty title="No group is listed, but a group coordinator may be unavailable." />;
             const title = 'No consumer groups yet. A group appears when its first consumer joins, for example:';
-            return <Empty title={title} command="consume hello --group first" />;
+            return <Empty title={title} command="tidelog consume hello --group first" />;
           }
           return (
             <>
               <p class="verdict before">{verdictOn(data)}</p>
               <GroupTable groups={data} title="Consumer group" />
-              <CommandFooter text="groups list" />
+              <CommandFooter text="tidelog groups list" />
             </>
           );
         }}

@@ -3,7 +3,6 @@ import type { GroupView, OffsetChange, OffsetReset } from '@tidelog/operations/v
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText } from '../../core/format.ts';
-import { termsOf } from '../../core/group-terms.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { Command } from '../components/command.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
@@ -41,7 +40,7 @@ export function ResetOffsets({ group }: { group: GroupView }): JSX.Element {
     move.reset();
   };
   const topicOption = topic === '' ? '--all-topics' : `--topic ${topic}`;
-  const command = `${termsOf(group.type).command} reset-offsets ${shellWord(groupId)} ${topicOption}`;
+  const command = `tidelog groups reset-offsets ${shellWord(groupId)} ${topicOption}`;
   return (
     <form class="panel" onSubmit={submit}>
       <div class="fields">

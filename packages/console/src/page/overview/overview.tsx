@@ -48,7 +48,7 @@ export function Overview(): JSX.Element {
             <LatestEvents />
             <SlowestGroups isPartial={isIncomplete(data)} />
           </section>
-          <CommandFooter text="cluster describe" />
+          <CommandFooter text="tidelog cluster describe" />
         </>
       )}
     </Loaded>

@@ -67,7 +67,7 @@ export function RetryForm({ queue, filter, close }: RetryFormProps): JSX.Element
       >
         <p>The jobs return to the queue with their attempts reset, oldest first, and the workers run them again.</p>
       </BulkForm>
-      <Command text={`queues redrive ${shellWord(queue)} ${options.join(' ').trim() || '--all'}`} />
+      <Command text={`tidelog queues redrive ${shellWord(queue)} ${options.join(' ').trim() || '--all'}`} />
     </div>
   );
 }

@@ -27,7 +27,7 @@ interface JobsProps {
 
 /** `words` are the subcommand and the arguments of the equivalent `tidelog queues` command, without the queue. */
 export function changeOf(queue: string, action: string, body: object, [subcommand, ...words]: string[]): Change {
-  const command = `queues ${subcommand} ${shellWord(queue)} ${words.join(' ')}`.trim();
+  const command = `tidelog queues ${subcommand} ${shellWord(queue)} ${words.join(' ')}`.trim();
   return { path: pathOf('queues', queue, action), method: 'POST', body, command };
 }
 

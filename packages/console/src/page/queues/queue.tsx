@@ -78,7 +78,7 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
               </>
             )}
             <footer>
-              <Command text={`queues describe ${shellWord(name)}`} />
+              <Command text={`tidelog queues describe ${shellWord(name)}`} />
               <a href={linkTo(['topics', name])}>Show the topic</a>
             </footer>
           </>
@@ -150,7 +150,12 @@ function DeleteQueue({ queue }: Pick<OfQueue, 'queue'>): JSX.Element {
     () => goTo(['queues']),
   );
   return (
-    <ConfirmByName label="Delete queue" name={queue} command={`queues delete ${shellWord(queue)}`} action={deletion}>
+    <ConfirmByName
+      label="Delete queue"
+      name={queue}
+      command={`tidelog queues delete ${shellWord(queue)}`}
+      action={deletion}
+    >
       All jobs and schedules are removed permanently. A running worker creates the queue again, empty.
     </ConfirmByName>
   );
@@ -176,7 +181,7 @@ function ScheduleList({ queue, schedules }: { queue: string; schedules: Schedule
     return (
       <Empty
         title="No schedules. Create one with queue.schedule(), or:"
-        command={`queues schedule ${shellWord(queue)} ping --every-ms 60000`}
+        command={`tidelog queues schedule ${shellWord(queue)} ping --every-ms 60000`}
       />
     );
   return (

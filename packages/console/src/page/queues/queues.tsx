@@ -38,7 +38,7 @@ function QueueList(): JSX.Element {
           </>
         )}
       </Loaded>
-      <CommandFooter text="queues list" />
+      <CommandFooter text="tidelog queues list" />
     </>
   );
 }
@@ -104,7 +104,7 @@ function ShareGroups({ queues }: { queues: readonly QueueSummary[] }): JSX.Eleme
           return (
             <Empty
               title="None is listed. A share group appears when its first consumer joins, for example:"
-              command="consume hello --share-group first"
+              command="tidelog consume hello --share-group first"
             />
           );
         }}

@@ -77,7 +77,7 @@ function conditionsOf({ partition, text, key, where, showsUncommitted }: RecordF
 }
 
 export function commandOf(topic: string, filter: RecordFilter): string {
-  return `consume ${topic}${optionsOf(filter)}${filter.isLive ? '' : ' --exit'}`;
+  return `tidelog consume ${topic}${optionsOf(filter)}${filter.isLive ? '' : ' --exit'}`;
 }
 
 /** Returns the options that select the view's records, each with a leading space. */

@@ -145,7 +145,7 @@ function NoRecords({ topic, choice, page }: { topic: string; choice: RecordFilte
   }
   if (partition !== '') return <Empty title="This partition has no records." />;
   const title = 'No records yet. Produce one with the button above, with any Kafka client, or with this command:';
-  return <Empty title={title} command={`produce ${topic} "hello, world"`} />;
+  return <Empty title={title} command={`tidelog produce ${topic} "hello, world"`} />;
 }
 
 const examples = [

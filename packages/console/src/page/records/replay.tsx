@@ -90,7 +90,7 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
           </p>
         )}
       </BulkForm>
-      {options !== undefined && <Command text={`topics replay ${topic} --to ${target || 'TOPIC'}${options}`} />}
+      {options !== undefined && <Command text={`tidelog topics replay ${topic} --to ${target || 'TOPIC'}${options}`} />}
     </div>
   );
 }

@@ -83,7 +83,7 @@ function RegisterSchema({ subject, base, onDone }: RegisterSchemaProps): JSX.Ele
         </div>
       )}
       {problem !== undefined && <ProblemNote problem={problem} />}
-      <Command text={`schemas register ${shellWord(draft.subject || 'SUBJECT')} ${file}${options.join('')}`} />
+      <Command text={`tidelog schemas register ${shellWord(draft.subject || 'SUBJECT')} ${file}${options.join('')}`} />
     </form>
   );
 }

@@ -54,7 +54,9 @@ function Subjects({ query }: { query: { search?: string; topic?: string; id?: st
           return <Empty title="The versions with this ID are deleted or hidden by ACLs." />;
         if (subjects.length === 0) {
           const title = "No schemas yet. A producer's serializer registers its schema, or you can run:";
-          return <Empty title={title} command={`schemas register ${query.topic ?? 'orders'}-value schema.avsc`} />;
+          return (
+            <Empty title={title} command={`tidelog schemas register ${query.topic ?? 'orders'}-value schema.avsc`} />
+          );
         }
         return (
           <>
@@ -83,7 +85,7 @@ function Subjects({ query }: { query: { search?: string; topic?: string; id?: st
               </tbody>
             </table>
             {more > 0 && <p class="quiet after">{countText(more)} more not shown: use the search.</p>}
-            <CommandFooter text="schemas list" />
+            <CommandFooter text="tidelog schemas list" />
           </>
         );
       }}

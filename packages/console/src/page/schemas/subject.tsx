@@ -69,7 +69,7 @@ export function Subject({ route, name }: { route: Route; name: string }): JSX.El
             ) : (
               <Difference view={view} base={base} />
             )}
-            <CommandFooter text={`schemas get ${shellWord(name)} ${view.version}`} />
+            <CommandFooter text={`tidelog schemas get ${shellWord(name)} ${view.version}`} />
           </>
         )}
       </Loaded>

@@ -47,7 +47,7 @@ export function Acls({ route }: { route: Route }): JSX.Element {
           );
         }}
       </Loaded>
-      <CommandFooter text="acls list" />
+      <CommandFooter text="tidelog security acls list" />
     </>
   );
 }

@@ -49,7 +49,7 @@ export function Quotas({ route }: { route: Route }): JSX.Element {
           )
         }
       </Loaded>
-      <CommandFooter text="quotas list" />
+      <CommandFooter text="tidelog security quotas list" />
     </>
   );
 }
@@ -103,7 +103,12 @@ function QuotaRow({ quota }: { quota: QuotaView }): JSX.Element {
           label="Delete"
           title={`Delete the quotas of ${entityText(entity)}`}
           submitLabel="Delete quotas"
-          change={() => ({ path: '/quotas', method: 'PATCH', body, command: `quotas delete ${entityOptions(entity)}` })}
+          change={() => ({
+            path: '/quotas',
+            method: 'PATCH',
+            body,
+            command: `tidelog security quotas delete ${entityOptions(entity)}`,
+          })}
         >
           <p>The clients get the next less specific quota, or are no longer throttled.</p>
         </ActionDialog>

@@ -46,7 +46,7 @@ export function TopicAccess({ route }: { route: Route }): JSX.Element {
                 <AclTable acls={acls} />
               </section>
             )}
-            <CommandFooter text={`acls list --topic ${topic} --resource-pattern-type match`} />
+            <CommandFooter text={`tidelog security acls list --topic ${topic} --resource-pattern-type match`} />
           </>
         );
       }}

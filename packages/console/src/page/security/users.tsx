@@ -30,7 +30,7 @@ export function Users({ route }: { route: Route }): JSX.Element {
           )
         }
       </Loaded>
-      <CommandFooter text="users list" />
+      <CommandFooter text="tidelog security users list" />
     </>
   );
 }
@@ -75,7 +75,7 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
                   change={() => ({
                     path: pathOf('users', user),
                     method: 'DELETE',
-                    command: `users delete ${shellWord(user)}`,
+                    command: `tidelog security users delete ${shellWord(user)}`,
                   })}
                 >
                   <p>The user can no longer authenticate with SCRAM. Its open connections and its ACLs remain.</p>
@@ -95,7 +95,7 @@ export function SetPassword({ of }: { of?: UserView }): JSX.Element {
   const change = (field: Fields): Change | undefined => {
     const [user, password, mechanism] = [of?.user ?? field('user').trim(), field('password'), field('mechanism')];
     if (user === '' || password === '') return undefined;
-    const command = `users set ${shellWord(user)} --mechanism ${mechanism}`;
+    const command = `tidelog security users set ${shellWord(user)} --mechanism ${mechanism}`;
     return { path: pathOf('users', user), method: 'POST', body: { password, mechanism }, command };
   };
   const button =

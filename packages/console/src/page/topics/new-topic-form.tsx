@@ -75,7 +75,7 @@ export function NewTopicForm(): JSX.Element {
         </button>
       </div>
       {create.problem !== undefined && <ProblemNote problem={create.problem} />}
-      <Command text={`topics create ${name || 'NAME'}${options.join('')}`} />
+      <Command text={`tidelog topics create ${name || 'NAME'}${options.join('')}`} />
     </form>
   );
 }

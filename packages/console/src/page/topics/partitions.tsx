@@ -45,7 +45,7 @@ export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
           ))}
         </tbody>
       </table>
-      <CommandFooter text={`topics describe ${topic.name}`} />
+      <CommandFooter text={`tidelog topics describe ${topic.name}`} />
     </>
   );
 }
@@ -133,7 +133,7 @@ function AddPartitions({ topic, onDone }: { topic: TopicView; onDone: () => void
         </button>
       </div>
       {add.problem !== undefined && <ProblemNote problem={add.problem} />}
-      <Command text={`topics alter ${name} --partitions ${text}`} />
+      <Command text={`tidelog topics alter ${name} --partitions ${text}`} />
     </form>
   );
 }

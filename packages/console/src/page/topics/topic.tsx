@@ -103,7 +103,7 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
         {!isInternal && (
           <div class="fields">
             <EmptyTopic name={name} />
-            <ConfirmByName label="Delete topic" name={name} command={`topics delete ${name}`} action={remove}>
+            <ConfirmByName label="Delete topic" name={name} command={`tidelog topics delete ${name}`} action={remove}>
               This permanently deletes the topic and all its records on all brokers.
             </ConfirmByName>
           </div>
@@ -126,7 +126,7 @@ function EmptyTopic({ name }: { name: string }): JSX.Element {
     <ConfirmByName
       label="Empty topic"
       name={name}
-      command={`delete-records ${name} --before end`}
+      command={`tidelog topics delete-records ${name} --before end`}
       action={empty}
       obstacle={isOnlyCompacted(valueOf('cleanup.policy')) ? explanation : undefined}
     >
@@ -148,7 +148,7 @@ function TopicGroups({ topic }: { topic: string }): JSX.Element {
         });
         if (readers.length > 0) return <GroupTable groups={readers} title="Group" />;
         const title = 'No consumer groups for this topic yet. A group appears when it commits an offset, for example:';
-        return <Empty title={title} command={`consume ${topic} --group first`} />;
+        return <Empty title={title} command={`tidelog consume ${topic} --group first`} />;
       }}
     </Loaded>
   );

@@ -45,7 +45,7 @@ export function Topics({ route }: { route: Route }): JSX.Element {
             const title = 'No topics yet. Create one with the button above, or with this command:';
             return (
               <>
-                <Empty title={title} command="topics create hello" />
+                <Empty title={title} command="tidelog topics create hello" />
                 <footer>{toggle}</footer>
               </>
             );
@@ -57,7 +57,7 @@ export function Topics({ route }: { route: Route }): JSX.Element {
             <>
               <TopicTable rows={found} route={route} />
               <footer>
-                <Command text="topics list" />
+                <Command text="tidelog topics list" />
                 {toggle}
               </footer>
             </>

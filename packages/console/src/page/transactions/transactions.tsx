@@ -31,7 +31,7 @@ export function Transactions(): JSX.Element {
           </>
         )}
       </Loaded>
-      <CommandFooter text="transactions list" />
+      <CommandFooter text="tidelog transactions list" />
     </>
   );
 }
@@ -154,7 +154,10 @@ function Abort({ transaction }: { transaction: OpenTransaction }): JSX.Element |
   const button = { kind: 'danger', label: 'Abort', submitLabel: 'Abort transaction' } as const;
   if (id !== undefined) {
     if (state !== 'Ongoing') return null;
-    const [path, command] = [pathOf('transactions', id, 'terminate'), `transactions force-terminate ${shellWord(id)}`];
+    const [path, command] = [
+      pathOf('transactions', id, 'terminate'),
+      `tidelog transactions force-terminate ${shellWord(id)}`,
+    ];
     return (
       <ActionDialog {...button} title={`Abort transaction ${id}`} change={() => ({ path, method: 'POST', command })}>
         <p>
@@ -166,7 +169,7 @@ function Abort({ transaction }: { transaction: OpenTransaction }): JSX.Element |
   }
   if (state !== 'Hanging' || partitions[0] === undefined) return null;
   const { topic, partition, firstOffset } = partitions[0];
-  const command = `transactions abort ${topic} --partition ${partition} --start-offset ${firstOffset}`;
+  const command = `tidelog transactions abort ${topic} --partition ${partition} --start-offset ${firstOffset}`;
   const body = { topic, partition, firstOffset };
   return (
     <ActionDialog

@@ -12,12 +12,10 @@ export interface Explanation {
   readonly needsOperator: boolean;
 }
 
-const alterDefault = 'tidelog configs alter --entity-type brokers --entity-default --add-config';
-
 export const paused: Explanation = {
   obstacle: 'paused',
   message: 'The balancer is paused (balancer.mode), so it starts no move and copies no records.',
-  command: `${alterDefault} balancer.mode=auto`,
+  command: 'tidelog balancer resume',
   needsOperator: true,
 };
 
@@ -137,5 +135,5 @@ function subject(brokerIds: readonly number[]): string {
 }
 
 function drain(brokerIds: readonly number[]): string {
-  return `tidelog brokers drain ${brokerIds.join(' ')}`;
+  return `tidelog balancer drain ${brokerIds.join(' ')}`;
 }

@@ -20,5 +20,5 @@ export function waitText(wait: BalancerWait): string {
 
 /** Returns the command that lets a drained broker receive replicas again. */
 export function uncordonCommand(brokerId: number): string {
-  return `tidelog configs alter --broker ${brokerId} --delete-config cordoned.log.dirs`;
+  return `tidelog balancer cancel --drain ${brokerId}`;
 }

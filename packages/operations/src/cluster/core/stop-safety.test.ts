@@ -34,7 +34,7 @@ test('an out-of-sync replica prevents the removal of its broker', () => {
   const partitions = [{ name: 'orders-0', members: [1, 4], inSync: [1], required: 1 }];
   const cluster = { quorum, racks, brokers: [1, 4], partitions };
   expect(checkRemoval(cluster, [4, 5]).obstacles).toEqual([
-    'broker 4 holds 1 replica: run "tidelog brokers drain 4 5"',
+    'broker 4 holds 1 replica: run "tidelog balancer drain 4 5"',
   ]);
   expect(checkRemoval(cluster, [5]).obstacles).toEqual([]);
 });

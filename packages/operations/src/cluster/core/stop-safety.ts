@@ -78,7 +78,7 @@ export function checkRemoval({ quorum, partitions }: Redundancy, nodeIds: readon
     if (quorum.members.includes(id)) obstacles.push(`node ${id} is a voter of ${quorum.name}`);
     const held = partitions.filter(({ members }) => members.includes(id)).length;
     if (held === 0) continue;
-    obstacles.push(`broker ${id} holds ${counted(held, 'replica')}: run "tidelog brokers drain ${nodeIds.join(' ')}"`);
+    obstacles.push(`broker ${id} holds ${counted(held, 'replica')}: run "tidelog balancer drain ${nodeIds.join(' ')}"`);
   }
   return { obstacles, warnings: [] };
 }

@@ -39,8 +39,8 @@ test('the wait of a rebalance for new brokers is not reported', () => {
 });
 
 test("the wait for a lost broker's delay is a note that offers its command", () => {
-  expect(findingsOf({ cause: 'lost-broker', command: 'tidelog brokers drain 3' })).toMatchObject([
-    { severity: 'info', remedy: 'If you do not want to wait, run "tidelog brokers drain 3".' },
+  expect(findingsOf({ cause: 'lost-broker', command: 'tidelog balancer drain 3' })).toMatchObject([
+    { severity: 'info', remedy: 'If you do not want to wait, run "tidelog balancer drain 3".' },
   ]);
 });
 

@@ -52,7 +52,7 @@ function waitFindings(wait: BalancerWait): Finding[] {
 function drainedBrokerFinding(nodeId: number): Finding {
   const remedy =
     `To remove it, stop it and run "tidelog cluster unregister --id ${nodeId}". ` +
-    `To use it again, run "${uncordonCommand(nodeId)}" and "tidelog brokers rebalance".`;
+    `To use it again, run "${uncordonCommand(nodeId)}" and "tidelog balancer rebalance".`;
   return finding('drained-broker', `Broker ${nodeId} is drained: it has no replicas and gets none.`, {
     nodeId,
     remedy,

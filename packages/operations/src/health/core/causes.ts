@@ -216,18 +216,18 @@ export const causes = {
   'bucket-lost-objects': {
     severity: 'warning',
     summary: 'The bucket has missing or corrupt objects',
-    advice: 'Run "tidelog remote verify" to list them (docs/operate/backup.md#an-object-is-missing-or-corrupt).',
+    advice: 'Run "tidelog backup verify" to list them (docs/operate/backup.md#an-object-is-missing-or-corrupt).',
     isSensitive: true,
   },
   'bucket-read-only': {
     severity: 'warning',
     summary: 'The restored cluster is not backed up until it is promoted',
-    advice: 'Unless this cluster is a drill, run "tidelog remote promote".',
+    advice: 'Unless this cluster is a drill, run "tidelog backup promote".',
   },
   'backup-lag': {
     severity: 'warning',
     summary: 'The backup checkpoint is older than remote.tail.interval.ms allows',
-    advice: 'Run "tidelog remote status" for the upload lag, and check the log of the active controller.',
+    advice: 'Run "tidelog backup status" for the upload lag, and check the log of the active controller.',
   },
   'open-transaction': {
     severity: 'warning',
@@ -288,7 +288,7 @@ export const causes = {
   'client-throttled': {
     severity: 'warning',
     summary: 'A client exceeds its quota and is throttled',
-    advice: 'Reduce its traffic, or raise the quota with "tidelog quotas".',
+    advice: 'Reduce its traffic, or raise the quota with "tidelog security quotas".',
     isSensitive: true,
   },
   'certificate-expiring': {
@@ -369,7 +369,7 @@ export const causes = {
   'access-denied': {
     severity: 'info',
     summary: 'The authorizer recently denied requests',
-    advice: 'If the client needs the permission, grant it with "tidelog acls create".',
+    advice: 'If the client needs the permission, grant it with "tidelog security acls create".',
     isSensitive: true,
   },
   'setting-overridden': {
@@ -381,9 +381,7 @@ export const causes = {
   'balancer-paused': {
     severity: 'info',
     summary: 'The balancer is paused',
-    advice:
-      'To resume it, run ' +
-      '"tidelog configs alter --entity-type brokers --entity-default --add-config balancer.mode=auto".',
+    advice: 'To resume it, run "tidelog balancer resume".',
   },
   'balancer-active': {
     severity: 'info',
@@ -399,7 +397,7 @@ export const causes = {
   'empty-broker': {
     severity: 'info',
     summary: 'A broker has no replicas',
-    advice: 'To move replicas to it, run "tidelog brokers rebalance".',
+    advice: 'To move replicas to it, run "tidelog balancer rebalance".',
   },
   'logged-warning': {
     severity: 'info',

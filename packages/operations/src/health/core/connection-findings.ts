@@ -50,8 +50,8 @@ export function connectRemedy(probe: ProbeResult): string {
       return 'Set security.protocol, sasl.mechanism and sasl.jaas.config in the --command-config file.';
     case 'authenticationFailed':
       return (
-        'Check security.protocol, sasl.mechanism and sasl.jaas.config in the --command-config file. "tidelog users ' +
-        'list" shows the SCRAM users.'
+        'Check security.protocol, sasl.mechanism and sasl.jaas.config in the --command-config file. ' +
+        '"tidelog security users list" shows the SCRAM users.'
       );
     case 'noToken':
       return causes['identity-provider'].advice;
@@ -69,8 +69,8 @@ export function unknownStateFindings({ brokers }: Examination): Finding[] {
     [
       'denied',
       'this principal is not authorized to read it',
-      'Grant the principal Describe and DescribeConfigs on the cluster ("tidelog acls create --cluster"), or use ' +
-        'the credentials of a super user.',
+      'Grant the principal Describe and DescribeConfigs on the cluster ("tidelog security acls create --cluster"), ' +
+        'or use the credentials of a super user.',
     ],
     ['unsupported', 'only Tidelog brokers report it', 'Check the metrics and the log of each broker.'],
   ] as const;

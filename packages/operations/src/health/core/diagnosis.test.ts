@@ -471,7 +471,7 @@ test.each([
   [{ downloading: ['orders-0'] }, /^offline-partitions: .* downloaded from the bucket: orders-0/],
   [
     { downloading: ['a-1-0'], partitionsWithLoss: ['a-1-0'] },
-    /^offline-partitions: .*"tidelog accept-loss a-1:0 --dry/,
+    /^offline-partitions: .*"tidelog topics accept-loss a-1:0 --dry/,
   ],
   [{ downloading: ['a-0'], partitionsWithLoss: ['b-0'] }, /^offline-partitions: (?!.*accept-loss)/],
   [{ lostObjects: 2 }, /^bucket-lost-objects: .* on node 2\. Run/],

@@ -112,7 +112,7 @@ export interface RemoteReport extends RemoteStorageSummary {
   readonly lostObjects?: number | undefined;
   /** The partitions, such as `orders-0`, that the broker must download before it leads them. */
   readonly downloading?: readonly string[] | undefined;
-  /** The partitions that need `tidelog accept-loss` unless their lost files or objects return. */
+  /** The partitions that need `tidelog topics accept-loss` unless their lost files or objects return. */
   readonly partitionsWithLoss?: readonly string[] | undefined;
   /** All topics of the cluster that are not tiered, or whose uploads are disabled. */
   readonly topicsWithoutBackup?: readonly string[] | undefined;

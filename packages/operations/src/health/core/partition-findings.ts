@@ -25,7 +25,7 @@ const replicaFailures: Readonly<Record<string, string>> = {
 
 const uncleanElectionAdvice =
   'All their brokers are running, but no replica is known to have every record. Put back any files that were ' +
-  'removed. Otherwise "tidelog leader-election --election-type unclean" continues without the missing records.';
+  'removed. Otherwise "tidelog topics leader-election --election-type unclean" continues without the missing records.';
 
 /** `ofNodes` are the findings about nodes, which can explain missing replicas. */
 export function partitionFindings(examination: Examination, ofNodes: readonly Finding[]): Finding[] {

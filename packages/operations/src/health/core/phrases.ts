@@ -28,7 +28,7 @@ export function numbered(noun: string, ids: readonly number[]): string {
 export function acceptLossAdvice(partitions: readonly string[]): string {
   const commands = partitions
     .slice(0, 5)
-    .map((name) => `"tidelog accept-loss ${name.replace(/-(\d+)$/, ':$1')} --dry-run"`);
+    .map((name) => `"tidelog topics accept-loss ${name.replace(/-(\d+)$/, ':$1')} --dry-run"`);
   const guide = 'docs/operate/troubleshooting.md#accepting-a-loss';
   return `To see whether records are lost, run ${commands.join(', ')} (${guide}).`;
 }

@@ -12,7 +12,7 @@ export function retentionFindings(reports: readonly NodeReport[]): Finding[] {
     const problem =
       `The records of ${name} do not expire, because the segment with the offsets ${baseOffset} to ` +
       `${nextOffset - 1} has the future timestamp ${largestTimestamp}.`;
-    const command = `tidelog delete-records ${topic}:${partition} --before ${nextOffset}`;
+    const command = `tidelog topics delete-records ${topic}:${partition} --before ${nextOffset}`;
     const remedy = `${causes['retention-blocked'].advice} To delete all records of that segment, run "${command}".`;
     return finding('retention-blocked', problem, { remedy });
   });

@@ -29,8 +29,8 @@ export function voterFindings(examination: Examination, ofNodes: readonly Findin
 
 function replacementAdvice({ id, address }: Peer, { directoryId, newDirectoryId, listener }: LaggingVoter): string {
   const voter = `--controller-id ${id} --controller-directory-id`;
-  const remove = `tidelog quorum remove-controller ${voter}=${directoryId}`;
+  const remove = `tidelog cluster quorum remove-controller ${voter}=${directoryId}`;
   const endpoint = `${listener}://${addressText(address)}`;
-  const add = `tidelog quorum add-controller ${voter}=${newDirectoryId} --endpoint ${endpoint}`;
+  const add = `tidelog cluster quorum add-controller ${voter}=${newDirectoryId} --endpoint ${endpoint}`;
   return `Run "${remove}", and then "${add}".`;
 }

@@ -54,7 +54,7 @@ export function ownershipOf(owner: RemoteOwnerImage | undefined, listing: Prefix
     if (listing?.isRecognized === false) return { state: 'foreign', generation, message: unrecognizedPrefix };
     const message =
       'this cluster was restored and only reads from remote.storage.url, so it has no backup. ' +
-      'Unless this is a drill, run "tidelog remote promote"';
+      'Unless this is a drill, run "tidelog backup promote"';
     return { state: 'readOnly', generation, message };
   }
   const isListed = listing !== undefined && isSameOwner(owner, listing.owner);
@@ -77,14 +77,14 @@ function conflictOf({ owner, claims, hasLaterCheckpoint, isRecognized }: PrefixL
     if (!hasLaterCheckpoint && (owner === undefined ? claims : rivalsOf(owner, claims)).length === 0) return undefined;
     return (
       `remote.storage.url holds the data of another cluster. ${effect}. If that cluster has lost its disks, stop ` +
-      'all nodes, move their log directories aside and run "tidelog restore". ' +
+      'all nodes, move their log directories aside and run "tidelog backup restore". ' +
       'Otherwise give this cluster its own prefix'
     );
   }
   if (!claims.some(({ generation, ownerId }) => generation === owner.generation && ownerId === owner.ownerId)) {
     return (
       `remote.storage.url does not contain this cluster's claim to generation ${owner.generation}: the URL has ` +
-      `changed or objects were deleted. ${effect}. Correct the URL, or run "tidelog remote promote --force" if ` +
+      `changed or objects were deleted. ${effect}. Correct the URL, or run "tidelog backup promote --force" if ` +
       'the objects are lost permanently'
     );
   }
@@ -93,6 +93,6 @@ function conflictOf({ owner, claims, hasLaterCheckpoint, isRecognized }: PrefixL
   return (
     `a restored cluster has replaced this one as the owner of remote.storage.url. ${effect}. Move its clients to ` +
     'the restored cluster and stop it. If the promotion was a mistake, stop the restored cluster instead, and run ' +
-    '"tidelog remote promote" on this one'
+    '"tidelog backup promote" on this one'
   );
 }

@@ -248,7 +248,7 @@ async function loseAllDisks(site: Site): Promise<Guarantee> {
     node.start();
   }
   await site.until('a node stops and names the restore command', () =>
-    exits.some((exit) => exit.includes('tidelog restore')),
+    exits.some((exit) => exit.includes('tidelog backup restore')),
   );
   await site.sleep(5000 * random.next());
   return restoreProduction(site, {});

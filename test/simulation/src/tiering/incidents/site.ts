@@ -149,7 +149,7 @@ export class Site {
     return this.until('every replica is in sync and no transaction is open', () => isSettled(cluster), 1000);
   }
 
-  /** Runs `tidelog leader-election --election-type unclean` once, unless the cluster heals first. */
+  /** Runs `tidelog topics leader-election --election-type unclean` once, unless the cluster heals first. */
   async electUncleanly(): Promise<void> {
     this.stopLoad();
     const electsAt = this.#now + 20_000;
@@ -158,7 +158,7 @@ export class Site {
     await this.run('leaders are elected', ({ admin }) => admin.electLeaders('unclean').catch(onlyKafkaErrors));
   }
 
-  /** Runs `tidelog restore`, and starts the cluster if that succeeds. */
+  /** Runs `tidelog backup restore`, and starts the cluster if that succeeds. */
   async restore(cluster: SimCluster, choice: RestoreChoice): Promise<RestoredCluster> {
     const first = must(cluster.nodes[0]);
     const outcomes: PromiseSettledResult<Awaited<ReturnType<typeof restoreCluster>>>[] = [];
