@@ -32,7 +32,7 @@ export type CleanupEntries = Readonly<Record<string, Pick<ConfigEntry, 'value' |
 export type StricterRule =
   | { readonly kind: 'age'; readonly retentionMs: number }
   | { readonly kind: 'size'; readonly retentionBytes: number }
-  | { readonly kind: 'compaction' | 'remote-deletion' | 'unknown' };
+  | { readonly kind: 'compaction' | 'delete-policy' | 'remote-deletion' | 'unknown' };
 
 /** The sources that a change can write to, highest precedence first. */
 const dynamicSources: readonly ConfigSource[] = [
@@ -59,6 +59,8 @@ export function stricterRules(entries: CleanupEntries, change: ConfigChange): St
   const rules: StricterRule[] = [];
   if (retentionMs < (waitsLess ? Infinity : before.retentionMs)) rules.push({ kind: 'age', retentionMs });
   if (retentionBytes < (waitsLess ? Infinity : before.retentionBytes)) rules.push({ kind: 'size', retentionBytes });
+  // The new limits may remove nothing today, but the user has relied on keeping these records permanently.
+  if (!before.hasDeletePolicy && rules.length > 0) rules.push({ kind: 'delete-policy' });
   if (after.compactionLagMs < before.compactionLagMs || after.tombstoneMs < before.tombstoneMs) {
     rules.push({ kind: 'compaction' });
   }
@@ -78,6 +80,7 @@ function cleanupOf(valueOf: (key: CleanupKey) => string) {
     return listOf('cleanup.policy').includes(policy) && limit >= 0 ? limit : Infinity;
   };
   return {
+    hasDeletePolicy: listOf('cleanup.policy').includes('delete'),
     retentionMs: limitOf('retention.ms', 'delete'),
     retentionBytes: limitOf('retention.bytes', 'delete'),
     compactionLagMs: limitOf('min.compaction.lag.ms', 'compact'),

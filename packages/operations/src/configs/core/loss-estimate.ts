@@ -61,6 +61,8 @@ function causeText(rule: StricterRule, bytesText: LossQuery['bytesText']): strin
       return `A retention of ${bytesText(rule.retentionBytes)} per partition`;
     case 'compaction':
       return 'Compaction keeps only the latest record of each key, and';
+    case 'delete-policy':
+      return 'With the delete policy, retention also applies to the latest record of each key, and';
     case 'remote-deletion':
       return 'Disabling tiered storage';
     case 'unknown':
