@@ -14,6 +14,7 @@ import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
 import { jsonBytes } from '../support/record-format.ts';
+import { StatusLine } from '../support/status-line.ts';
 import { milliseconds } from '../support/units.ts';
 
 /** The options of all subcommands. Each subcommand declares those that it reads. */
@@ -100,7 +101,7 @@ function addJobCommands(add: AddCommand): void {
     .argument('<id>', 'job ID')
     .option('--at <time>', 'the due time in ISO 8601 format (default: now)', timeOf);
   withFilters(add('redrive emails --all', 'run dead jobs again, with their attempts reset', redrive))
-    .option('--dry-run', 'with --contains or --filter, only list the jobs')
+    .option('--dry-run', 'only list the selected jobs')
     .addOption(new Option('--all', 'redrive all dead jobs').conflicts(['max', 'id']))
     .addOption(new Option('-n, --max <n>', 'redrive the oldest n dead jobs').argParser(positiveNumber).conflicts('id'))
     .option('--id <id>', 'redrive the job with this ID (repeatable)', collect, []);
@@ -267,11 +268,10 @@ const reschedule: Action = async (queue, { at }, id) => {
 
 const redrive: Action = async (queue, flags, _, filter) => {
   const { all, max, id: ids = [], dryRun } = flags;
-  if (filter.isFiltering) return await redriveMatches(queue, flags, filter);
-  if (dryRun === true) throw new Error('--dry-run requires --contains or --filter');
-  if (all !== true && max === undefined && ids.length === 0) {
+  if (all !== true && max === undefined && ids.length === 0 && !filter.isFiltering) {
     throw new Error('specify one of --all, --max and --id, or a filter');
   }
+  if (filter.isFiltering || dryRun === true) return await redriveMatches(queue, flags, filter);
   for (const id of ids) {
     if ((await queue.get(id))?.state !== 'dead') throw new Error(`queue ${queue.name} has no dead job with ID ${id}`);
   }
@@ -279,13 +279,29 @@ const redrive: Action = async (queue, flags, _, filter) => {
 };
 
 async function redriveMatches(queue: Queue<Buffer>, flags: Flags, filter: RecordFilter): Promise<string | void> {
-  if (flags.id?.length) throw new Error('specify either --id or a filter');
+  if (flags.id?.length) throw new Error('--id cannot be combined with a filter or --dry-run');
   const found = await findJobs(queue, { state: 'dead', filter, limit: Infinity });
   const jobs = found.jobs.reverse().slice(0, flags.max);
-  if (flags.dryRun !== true) return redriveResult(queue, await queue.redrive({ ids: jobs.map(({ id }) => id) }), flags);
+  if (flags.dryRun !== true) return redriveResult(queue, await redriveWithProgress(queue, jobs), flags);
   if (flags.json === true) return printJson({ jobs: jobs.map(jsonOf) });
   if (jobs.length > 0) printJobs(jobs);
   return `Would move ${counted(jobs.length, 'dead job')} back to queue ${queue.name}.`;
+}
+
+const jobsPerRedrive = 1000;
+
+async function redriveWithProgress(queue: Queue<Buffer>, jobs: readonly StoredJob<Buffer>[]): Promise<number> {
+  const status = new StatusLine();
+  let redriven = 0;
+  try {
+    for (let start = 0; start < jobs.length; start += jobsPerRedrive) {
+      status.show(`Moved ${redriven} of ${counted(jobs.length, 'dead job')}`);
+      redriven += await queue.redrive({ ids: jobs.slice(start, start + jobsPerRedrive).map(({ id }) => id) });
+    }
+  } finally {
+    status.clear();
+  }
+  return redriven;
 }
 
 function redriveResult({ name }: Queue<Buffer>, redriven: number, { json }: Flags): string | void {
