@@ -1,17 +1,19 @@
 import { silentLogger } from '@tidelog/base';
-import { AwaitJobs, ErrorCode, type RequestOf, type ResponseOf } from '@tidelog/protocol';
+import { AwaitJobs, ErrorCode, FetchJobs, type RequestOf, type ResponseOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Kafka, routeTo, type RequestEvent } from '../index.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
 
 const shared = shareCluster();
 
-/** Starts idle workers on five queues, and records the client's AwaitJobs requests. */
+/** Starts idle workers on five queues, and records the client's AwaitJobs and FetchJobs requests. */
 async function start(prefix: string) {
   const sent: RequestOf<typeof AwaitJobs>[] = [];
   const reported: string[] = [];
+  const fetched: string[] = [];
   const onSent = ({ api, request }: RequestEvent): void => {
     if (api === AwaitJobs) sent.push(request as RequestOf<typeof AwaitJobs>);
+    if (api === FetchJobs) fetched.push((request as RequestOf<typeof FetchJobs>).queue);
   };
   const onCompleted = ({ api, response }: RequestEvent): void => {
     if (api !== AwaitJobs || response === undefined) return;
@@ -24,7 +26,7 @@ async function start(prefix: string) {
   const workers = names.map((name) => kafka.queue(name).work(() => undefined));
   const named = (): string[] => sent.flatMap(({ queues }) => queues);
   await expect.poll(() => new Set(named()).size).toBe(names.length);
-  return { kafka, names, workers, sent, named, reported, [Symbol.asyncDispose]: () => kafka.close() };
+  return { kafka, names, workers, sent, named, reported, fetched, [Symbol.asyncDispose]: () => kafka.close() };
 }
 
 test('the requests after a job name only its queue, and the other queues stay watched', async () => {
@@ -56,6 +58,16 @@ test('a client whose session the broker has dropped sends all queues again', asy
     .work(() => undefined)
     .ready();
   await expect.poll(() => new Set(client.named())).toEqual(new Set([...client.names, 'dropped-new']));
+});
+
+test('a client restarts its session after INVALID_FETCH_SESSION_EPOCH without waking its workers', async () => {
+  await using client = await start('epoch');
+  client.sent.length = client.fetched.length = 0;
+  // This test creates no further queue, because a metadata update also restarts the session.
+  const reset = { queues: Array.from({ length: 5001 }, () => 'epoch-0'), maxWaitMs: 0, sessionEpoch: 0 };
+  await client.kafka.cluster.request(routeTo.broker(1), AwaitJobs, reset, { purpose: 'queue await' });
+  await expect.poll(() => new Set(client.named())).toEqual(new Set(client.names));
+  expect(client.fetched).toEqual([]);
 });
 
 test('the broker stops watching the queue of a closed worker', async () => {
