@@ -23,8 +23,8 @@ async function compareUsers(known: Kafka, target: Kafka): Promise<Problem[]> {
   const warnings: Problem[] = [];
   for (const [user, mechanisms] of scramUsers) {
     const missing = mechanisms.filter((mechanism) => targetUsers.get(user)?.includes(mechanism) !== true);
-    const mechanisms = missing.join(' or ');
-    const reason = `cannot authenticate on the target with ${mechanisms}. Run "tidelog security users set" there`;
+    const names = missing.join(' or ');
+    const reason = `cannot authenticate on the target with ${names}. Run "tidelog security users set" there`;
     if (missing.length > 0) warnings.push(problemOf(userPrefix + user, reason));
   }
   for (const user of aclUsers) {

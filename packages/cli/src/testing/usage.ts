@@ -1,4 +1,5 @@
 /** Checks a command line against the tree of commands without running it. */
+import type { Command } from 'commander';
 
 /**
  * Describes the first unknown subcommand or option. Values and missing arguments are not checked, because a page can
