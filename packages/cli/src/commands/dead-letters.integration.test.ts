@@ -61,6 +61,7 @@ test('jobs are found by their data beyond the first page, and redriven by their 
   expect(await run('queues jobs emails --state dead')).toContain('bounced');
   expect(await run('queues redrive emails --contains timeout --dry-run')).toContain('Would move 2 dead jobs');
   expect(await run('queues redrive emails --all --dry-run')).toContain('Would move 3 dead jobs');
+  expect(await run('queues redrive emails --max 2 --dry-run')).toContain('Would move 2 dead jobs');
   expect(await run('queues redrive emails --contains nothing')).toContain('Moved 0 dead jobs');
   expect(await run('queues redrive emails --contains timeout')).toContain('Moved 2 dead jobs');
   expect((await Array.fromAsync(queue.dead())).map(({ id }) => id)).toEqual(['job-2']);

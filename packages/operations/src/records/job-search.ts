@@ -24,14 +24,15 @@ const scannedPageSize = 500;
 export async function findJobs(queue: Queue<Buffer>, search: JobSearch): Promise<FoundJobs> {
   const { filter, limit, isOver } = search;
   const jobs: StoredJob<Buffer>[] = [];
+  const isScan = filter.isFiltering || limit === Infinity;
   let next = search.after;
   do {
     const rest = { ...search, after: next, limit: limit - jobs.length };
-    const page = await searchPage(queue, rest, filter.isFiltering ? scannedPageSize : limit);
+    const page = await searchPage(queue, rest, isScan ? scannedPageSize : limit);
     jobs.push(...page.jobs);
     next = page.next;
     if (isOver?.() === true) break;
-  } while (filter.isFiltering && next !== undefined && jobs.length < limit);
+  } while (isScan && next !== undefined && jobs.length < limit);
   return { jobs, next };
 }
 
