@@ -158,15 +158,30 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
   });
 
   test("a broker's default retention needs a confirmation too", async () => {
-    await kafka.producer().send('inheriting', { value: 'x' });
-    await allow('alice', 'inheriting', 'DESCRIBE');
+    // The warnings for these topics are taller than the screen.
+    const producer = kafka.producer();
+    for (let index = 0; index < 10; index++) {
+      await producer.send(`inheriting-${index}`, { value: 'x' });
+      await allow('alice', `inheriting-${index}`, 'DESCRIBE');
+    }
     await allow('alice', undefined, 'DESCRIBE', 'ALTER_CONFIGS');
-    await open(alice, 'brokers/1');
-    await alice.getByLabel('Search configuration').fill('log.retention.bytes');
-    await button(alice, /^log.\s?retention.\s?bytes/).click();
-    await alice.getByRole('textbox', { name: 'log.retention.bytes' }).fill('1B');
-    await alice.keyboard.press('Enter');
-    await alice.getByText('of topic inheriting').waitFor();
+    await allow('eve', undefined, 'DESCRIBE_CONFIGS');
+    const submit = async (page: Page): Promise<void> => {
+      await open(page, 'brokers/1');
+      await page.getByLabel('Search configuration').fill('log.retention.bytes');
+      await button(page, /^log.\s?retention.\s?bytes/).click();
+      await page.getByRole('textbox', { name: 'log.retention.bytes' }).fill('1B');
+      await page.keyboard.press('Enter');
+    };
+    await submit(eve);
+    await eve.locator('.change').getByText('User:eve is not authorized').waitFor();
+    expect(await eve.getByRole('dialog').count()).toBe(0);
+    expect((await kafka.admin.describeConfig({ broker: 1 }))['log.retention.bytes']?.value).toBe('-1');
+
+    await submit(alice);
+    await alice.getByText('of topic inheriting').first().waitFor();
+    await alice.locator('.window:focus-within').waitFor();
+    expect(await alice.evaluate('document.querySelector(".window").scrollTop')).toBe(0);
     await checkLayout(alice);
   });
 

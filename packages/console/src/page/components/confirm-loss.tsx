@@ -17,7 +17,12 @@ interface ConfirmLossProps extends Loss {
 
 export function ConfirmLoss({ name, items, warnings, onConfirm, onCancel }: ConfirmLossProps): JSX.Element {
   return (
-    <Modal title={`Changing ${name} can delete ${items}`} isOpen={warnings.length > 0} onClose={onCancel}>
+    <Modal
+      title={`Changing ${name} can delete ${items}`}
+      isOpen={warnings.length > 0}
+      onClose={onCancel}
+      startsWithText
+    >
       <div class="stack">
         {warnings.map((warning) => (
           <p key={warning} class="note">
@@ -25,7 +30,7 @@ export function ConfirmLoss({ name, items, warnings, onConfirm, onCancel }: Conf
           </p>
         ))}
         <p>Reverting the setting does not restore deleted {items}.</p>
-        {/* The dialog focuses its first control, which must not be the destructive one. */}
+        {/* The first control in the tab order must not be the destructive one. */}
         <div class="fields">
           <button type="button" onClick={onCancel}>
             Cancel
