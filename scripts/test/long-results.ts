@@ -15,7 +15,8 @@ export interface LongResult {
 export type LongResults = Readonly<Partial<Record<string, LongResult>>>;
 
 export function outcomeOf({ failed, skipped }: Results): LongResult['result'] {
-  return failed.length > 0 ? 'failed' : skipped.length > 0 ? 'skipped' : 'passed';
+  if (failed.length > 0) return 'failed';
+  return skipped.length > 0 ? 'skipped' : 'passed';
 }
 
 /** Sorts test files by their last run, starting with those that have never run. */

@@ -33,7 +33,8 @@ const settings = {
   'socket.receive.buffer.bytes': -1,
   'replica.socket.receive.buffer.bytes': -1,
 };
-const [leader, follower] = [1, 3];
+const leader = 1;
+const follower = 3;
 const backlogPartitions = Array.from({ length: 12 }, (_, partition) => partition);
 const catchUpTimeoutMs = 120_000;
 const unreplicated = { 'min.insync.replicas': 1 };

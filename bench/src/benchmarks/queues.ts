@@ -70,7 +70,8 @@ async function addAndRun(
   load: (typeof loads)[number],
   { rounds, scaled, note }: BenchmarkContext,
 ): Promise<Measurement[]> {
-  const [jobs, concurrency] = [scaled(load.jobs), load.concurrency];
+  const jobs = scaled(load.jobs);
+  const concurrency = load.concurrency;
   note(`concurrency ${concurrency}`);
   const compared = await alternate(systems, { rounds, warmUpRounds: 1 }, async (system) => {
     const queue = newQueue();

@@ -60,7 +60,8 @@ async function repeat(
   signal: AbortSignal,
   { note, fail }: BenchmarkContext,
 ): Promise<Measurement[]> {
-  let [runs, failures] = [0, 0];
+  let runs = 0;
+  let failures = 0;
   const onFailure = (error: unknown): void => note(`failure ${++failures} of ${name}: ${String(error)}`);
   while (!signal.aborted) await Promise.all([activity(runs++).catch(onFailure), sleep(activityIntervalMs)]);
   // Without its churn, a level heap would prove nothing.
@@ -100,7 +101,8 @@ function growth(brokers: readonly NodeJS.MemoryUsage[][], durationMs: number, { 
   const ofWorstBroker = (name: string, unit: string, values: number[]): Measurement => {
     return { name: `${name}, highest of the brokers`, unit, values, quantile: 1 };
   };
-  const [heaps, buffers] = [inMebibytes('heapUsed'), inMebibytes('external')];
+  const heaps = inMebibytes('heapUsed');
+  const buffers = inMebibytes('external');
   if (heaps.some((heap) => perHour(heap) > maxGrowth)) fail(`a heap grows by more than ${maxGrowth} MiB per hour`);
   return [
     { name: 'Duration', unit: 'min', values: [durationMs / 60_000] },

@@ -48,7 +48,8 @@ serveJobs(async (job: BacklogJob): Promise<Work> => {
     }
   });
   await sleep(job.leadInMs);
-  const [endWork, bytesBefore] = [startWork([process.pid]), bytes];
+  const endWork = startWork([process.pid]);
+  const bytesBefore = bytes;
   await sleep(job.durationMs);
   const work = endWork(bytes - bytesBefore);
   stop.abort();

@@ -23,9 +23,13 @@ const libc = dlopen(null, {
 }).functions;
 
 // From <linux/if_tun.h> and <poll.h>.
-const [TUNSETIFF, TUNSETOFFLOAD] = [0x400454can, 0x400454d0n];
-const [IFF_TUN, IFF_NO_PI, IFF_VNET_HDR] = [0x1, 0x1000, 0x4000];
-const [TUN_F_CSUM, TUN_F_TSO4] = [0x1n, 0x2n];
+const TUNSETIFF = 0x400454can;
+const TUNSETOFFLOAD = 0x400454d0n;
+const IFF_TUN = 0x1;
+const IFF_NO_PI = 0x1000;
+const IFF_VNET_HDR = 0x4000;
+const TUN_F_CSUM = 0x1n;
+const TUN_F_TSO4 = 0x2n;
 const POLLIN = 0x1;
 /** A `virtio_net_hdr` precedes each packet. */
 const ipHeaderOffset = 10;

@@ -23,9 +23,11 @@ export class TrafficGenerator implements Disposable {
     during: () => Promise<unknown>,
   ): Promise<TrafficSample> {
     await this.#program.run({ ...traffic, bootstrap } satisfies Traffic);
-    const [endWork, endGeneratorWork] = [startWork(pids), startWork([this.#program.pid])];
+    const endWork = startWork(pids);
+    const endGeneratorWork = startWork([this.#program.pid]);
     const residentBytes = await peakResidentBytes(pids, during);
-    const [work, generator] = [endWork(0), endGeneratorWork(0)];
+    const work = endWork(0);
+    const generator = endGeneratorWork(0);
     const { received, ...latency } = await this.#program.run<TrafficResult>({ stop: true });
     const generatorLoad = generator.cpuSeconds / generator.seconds;
     return { ...work, ...latency, count: received, residentBytes, generatorLoad };

@@ -63,6 +63,7 @@ export async function warmUp<Warmed extends System>(
 /** Returns a function that reports the share of JIT compilation in Kafka's CPU time since this call. */
 export function startJitShare({ pids }: System, probes = systemProbes): () => number {
   const total = (read: (pid: number) => number): number => sumOf(pids.map(read));
-  const [jitBefore, cpuBefore] = [total(probes.jitSeconds), total(probes.cpuSeconds)];
+  const jitBefore = total(probes.jitSeconds);
+  const cpuBefore = total(probes.cpuSeconds);
   return () => (total(probes.jitSeconds) - jitBefore) / (total(probes.cpuSeconds) - cpuBefore);
 }

@@ -8,7 +8,8 @@ function loadCopy() {
   return { Base, Derived };
 }
 
-const [one, other] = [loadCopy(), loadCopy()];
+const one = loadCopy();
+const other = loadCopy();
 
 test('an error is an instance of its class and its superclass in another copy, but not of a subclass', () => {
   expect(new one.Derived() instanceof other.Derived).toBe(true);

@@ -29,7 +29,8 @@ test('a deleted topic stops counting toward the per-topic metrics limit but stay
 test('a topic that is deleted and recreated between two scrapes starts with new counters', () => {
   const controller = new TestController();
   const topicMetrics = new TopicMetrics(readableMetrics(), () => controller.image);
-  const [oldId, newId] = ['1'.padStart(21, 'T').concat('Q'), '2'.padStart(21, 'T').concat('Q')] as const;
+  const oldId = '1'.padStart(21, 'T').concat('Q');
+  const newId = '2'.padStart(21, 'T').concat('Q');
   controller.createTopic({ name: 'orders', topicId: oldId, replicas: [[1]] });
   topicMetrics.of('orders').bytesIn += 100;
   controller.commit({ type: 'removeTopic', topicId: oldId });

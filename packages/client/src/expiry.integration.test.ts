@@ -37,7 +37,8 @@ async function valuesOf(kafka: Kafka): Promise<string[]> {
 test('producers continue after their IDs have expired, but a fenced one stays fenced', async () => {
   await using servers = await createCluster({ topics: { orders: { partitions: 1, config: { 'retention.ms': -1 } } } });
   await using kafka = agingClient(servers);
-  const [fenced, current] = [kafka.producer({ transactionalId: 'x' }), kafka.producer({ transactionalId: 'x' })];
+  const fenced = kafka.producer({ transactionalId: 'x' });
+  const current = kafka.producer({ transactionalId: 'x' });
   const idempotent = kafka.producer();
   await write(fenced, 'a');
   await write(current, 'b');
@@ -54,7 +55,8 @@ test('producers continue after their IDs have expired, but a fenced one stays fe
 test('an idle producer keeps its transactional ID, so its idle predecessor cannot take it back', async () => {
   await using servers = await createCluster({ topics: { orders: { partitions: 1 } } });
   await using kafka = agingClient(servers);
-  const [replaced, current] = [kafka.producer({ transactionalId: 'x' }), kafka.producer({ transactionalId: 'x' })];
+  const replaced = kafka.producer({ transactionalId: 'x' });
+  const current = kafka.producer({ transactionalId: 'x' });
   // An unused producer must not claim the ID.
   kafka.producer({ transactionalId: 'x' });
   await write(replaced, 'a');

@@ -10,7 +10,8 @@ test.each(['run', 'transform'] as const)(
   'closing the client lets a running %s handler finish producing',
   async (way) => {
     const { kafka, servers } = shared;
-    const [orders, invoices] = [`orders-${way}`, `invoices-${way}`];
+    const orders = `orders-${way}`;
+    const invoices = `invoices-${way}`;
     await kafka.admin.createTopics({ [orders]: {}, [invoices]: {} });
     await kafka.producer().send(orders, { value: 'pizza' });
     const shop = new Kafka(servers.bootstrap);

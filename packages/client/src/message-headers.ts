@@ -117,7 +117,7 @@ export const noHeaders: MessageHeaders = new MessageHeaders({ headerCount: 0, he
 /** Validates headers and returns them as pairs. An invalid header would otherwise corrupt the whole batch. */
 export function headerPairs(headers: HeadersInput): readonly (readonly [name: string, value: HeaderValue])[] {
   const isPairs = Symbol.iterator in headers;
-  const pairs: readonly unknown[] = Array.isArray(headers) ? headers : isPairs ? [...headers] : Object.entries(headers);
+  const pairs: readonly unknown[] = isPairs ? asArray(headers) : Object.entries(headers);
   for (const pair of pairs) {
     if (!Array.isArray(pair) || typeof pair[0] !== 'string')
       throw new TypeError('Invalid headers: expected an object, or [name, value] pairs whose names are strings');
@@ -126,4 +126,8 @@ export function headerPairs(headers: HeadersInput): readonly (readonly [name: st
     throw new TypeError(`Invalid header ${pair[0]}: expected a string, bytes or null, got ${typeof value}`);
   }
   return pairs as readonly (readonly [string, HeaderValue])[];
+}
+
+function asArray(items: Iterable<unknown>): readonly unknown[] {
+  return Array.isArray(items) ? items : [...items];
 }

@@ -10,7 +10,8 @@ import { testSettings } from './testing/index.ts';
 type Texts = Readonly<Record<string, string>>;
 
 function configsOf({ own = {}, all = {} }: { readonly own?: Texts; readonly all?: Texts }): DynamicConfigs {
-  const [ofBroker, ofAll] = [new Map(Object.entries(own)), new Map(Object.entries(all))];
+  const ofBroker = new Map(Object.entries(own));
+  const ofAll = new Map(Object.entries(all));
   const none = () => new Map<string, string>();
   const broker = (id: number) => (id === 1 ? ofBroker : none());
   return { broker, clusterDefault: () => ofAll, topic: none, group: none, clientMetrics: none };

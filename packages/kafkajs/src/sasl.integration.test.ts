@@ -30,8 +30,11 @@ test('clients that have authenticated outlive rejected authentications, and a ne
   };
   const retry = { retries: 3, initialRetryTime: 50 };
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: 0, retry, sasl });
-  const [admin, producer, consumer] = [kafka.admin(), kafka.producer(), kafka.consumer({ groupId: 'g', retry })];
-  const [restarts, values]: [boolean[], string[]] = [[], []];
+  const admin = kafka.admin();
+  const producer = kafka.producer();
+  const consumer = kafka.consumer({ groupId: 'g', retry });
+  const restarts: boolean[] = [];
+  const values: string[] = [];
   consumer.on(consumer.events.CRASH, ({ payload }) => restarts.push(payload.restart));
   await Promise.all([admin.connect(), producer.connect()]);
   await admin.createTopics({ topics: [{ topic: 't' }] });

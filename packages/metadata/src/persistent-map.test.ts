@@ -27,7 +27,8 @@ test('PersistentMap behaves like Map and leaves older versions unchanged', () =>
 });
 
 test('PersistentMap distinguishes keys with equal hashes', () => {
-  const [a, b] = ['key-901258', 'key-1540052'];
+  const a = 'key-901258';
+  const b = 'key-1540052';
   expect(hashOf(a)).toBe(hashOf(b));
   let map = PersistentMap.from<string, number>([
     [a, 1],

@@ -52,7 +52,8 @@ test('the closure codec and the compiled codec produce the same bytes and values
   for (const message of allMessages()) {
     for (const version of versionsOf(message)) {
       const plan = planMessage(message.name, message.declaration, version);
-      const [compiled, closures] = [compiledCodec(plan), closureCodec(plan)];
+      const compiled = compiledCodec(plan);
+      const closures = closureCodec(plan);
       for (const seed of seeds) {
         const value = sampleValue(message, version, seed);
         const bytes = encode(compiled, value);

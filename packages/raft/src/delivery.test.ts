@@ -26,7 +26,9 @@ async function leaderWith(batches: number): Promise<Fixture> {
 
 function busyFor(ms: number): void {
   const end = world.clock.monotonic() + ms;
-  while (world.clock.monotonic() < end);
+  while (world.clock.monotonic() < end) {
+    // Block the event loop.
+  }
 }
 
 /** A listener that records its callbacks as lines and runs a slow handler for each batch. */

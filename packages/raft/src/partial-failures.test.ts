@@ -161,10 +161,19 @@ test.each([2500, hungMs])('a follower whose disk needs %i ms does not disrupt th
 });
 
 test.each<[string, (call: Parameters<FaultyQuorum['lose']>[0], id: number) => Loss]>([
-  ['all packets that it sends', ({ from, to }, id) => (from === id ? 'request' : to === id ? 'response' : undefined)],
+  [
+    'all packets that it sends',
+    ({ from, to }, id) => {
+      if (from === id) return 'request';
+      return to === id ? 'response' : undefined;
+    },
+  ],
   [
     'all packets that it receives',
-    ({ from, to }, id) => (to === id ? 'request' : from === id ? 'response' : undefined),
+    ({ from, to }, id) => {
+      if (to === id) return 'request';
+      return from === id ? 'response' : undefined;
+    },
   ],
   ['its large responses', ({ to, responseBytes }, id) => (to === id && responseBytes > 1500 ? 'response' : undefined)],
   ['inbound Fetch requests', ({ to, api }, id) => (to === id && api === 'Fetch' ? 'request' : undefined)],

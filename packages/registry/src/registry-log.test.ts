@@ -54,7 +54,8 @@ test('an isolated former leader returns no list or compatibility verdict, but se
   faults.isIsolated = true;
   const current = startRegistry({ topic });
   await current.call('POST /subjects/s/versions', record('R', { name: 'b', type: 'int', default: 0 }));
-  const [compatible, incompatible] = [record('R', 'b'), record('R', { name: 'b', type: 'string', default: '' })];
+  const compatible = record('R', 'b');
+  const incompatible = record('R', { name: 'b', type: 'string', default: '' });
   for (const body of [compatible, incompatible]) {
     expect(await call('POST /compatibility/subjects/s/versions', body)).toEqual(unavailable);
     expect(await call('POST /subjects/s/versions', body)).toEqual(unavailable);
@@ -220,7 +221,9 @@ function startFaulty(topic: MemoryTopic, world: TestWorld, random: SeededRandom)
 }
 
 test.each([1, 2, 3])('an ID never refers to two schemas (Confluent #858, #2961), seed %i', async (seed) => {
-  const [topic, world, random] = [new MemoryTopic(), new TestWorld(), new SeededRandom(seed)];
+  const topic = new MemoryTopic();
+  const world = new TestWorld();
+  const random = new SeededRandom(seed);
   const brokers = [0, 1, 2].map(() => startFaulty(topic, world, random));
   const schemas = new Map<number, string>();
   const observe = (id: number, schema: string): void => {
@@ -231,7 +234,9 @@ test.each([1, 2, 3])('an ID never refers to two schemas (Confluent #858, #2961),
   await startRegistry({ topic }).call('PUT /mode/imported', { mode: 'IMPORT' });
   const step = async (): Promise<void> => {
     const { call } = brokers[random.below(3)] as TestRegistry;
-    const [subject, body, id] = [`s${random.below(4)}`, record(`R${random.below(200)}`), 1 + random.below(150)];
+    const subject = `s${random.below(4)}`;
+    const body = record(`R${random.below(200)}`);
+    const id = 1 + random.below(150);
     const action = random.below(20);
     if (action < 11) {
       const isImport = action < 2;
@@ -272,9 +277,11 @@ test.each([1, 2, 3])('an ID never refers to two schemas (Confluent #858, #2961),
 });
 
 test("a slow decision is not starved by another broker's confirmations", async () => {
-  const [topic, world] = [new MemoryTopic(), new TestWorld()];
+  const topic = new MemoryTopic();
+  const world = new TestWorld();
   const start = (): RegistryLog => new RegistryLog(new MemoryStore(topic), world, silentLogger);
-  const [writer, other] = [start(), start()];
+  const writer = start();
+  const other = start();
   const written = writer.write({ principal: 'User:a', bytes: 0 }, async () => {
     await other.confirm();
     return { result: 'written', records: [{ key: '["test"]', value: null }] };

@@ -120,7 +120,8 @@ export class RegistryLog {
         // Compaction has removed the token, or the log was truncated. Deciding again could apply the write twice.
         else if (offset !== this.#doubt?.offset) break;
       }
-      const [applied, minNextId] = [this.#appliedRecords, this.#store.minNextId()];
+      const applied = this.#appliedRecords;
+      const minNextId = this.#store.minNextId();
       // A decision stays valid across confirmations. Otherwise a stream of 404s would starve every slow one.
       const inputs = [this.#appliedChanges, minNextId, this.minNextId()].join();
       if (decided?.inputs !== inputs) decided = { inputs, proposal: (await Promise.allSettled([propose()]))[0] };

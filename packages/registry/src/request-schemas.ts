@@ -74,7 +74,8 @@ export class RequestSchemas {
     if (violation !== undefined) fail('INVALID_SCHEMA', `invalid ${content.type} schema: ${violation}`);
     const { compatibilityLevel: level, compatibilityPolicy, compatibilityGroup: group } = state.config(request.subject);
     if (level === 'NONE') return [];
-    const [isBackward, isForward] = [!level.startsWith('FORWARD'), !level.startsWith('BACKWARD')];
+    const isBackward = !level.startsWith('FORWARD');
+    const isForward = !level.startsWith('BACKWARD');
     const options = { isBackward, isForward, isLenient: compatibilityPolicy === 'LENIENT' };
     const candidate = this.#sourceOf(content);
     const groupOf = (schema: SchemaContent): unknown => group && metadataProperties(schema, [group])[0];

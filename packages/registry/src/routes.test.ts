@@ -80,7 +80,8 @@ describe('compatibility', () => {
 });
 
 describe('identity', () => {
-  const [ab, ba] = [{ schema: '{"type":"int","a":1,"b":2}' }, { schema: '{"type":"int","b":2,"a":1}' }];
+  const ab = { schema: '{"type":"int","a":1,"b":2}' };
+  const ba = { schema: '{"type":"int","b":2,"a":1}' };
 
   test('a lookup falls back to the normalized form (Confluent #3279)', async () => {
     const { call } = startRegistry();

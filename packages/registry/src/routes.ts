@@ -106,7 +106,8 @@ async function list<Item>(context: Context, items: Iterable<Item>, select: (item
   const { request, scheduler } = context;
   const { offset, limit } = request.page;
   const parts: string[] = [];
-  let [index, length] = [0, 0];
+  let index = 0;
+  let length = 0;
   for (const item of items) {
     if (parts.length >= limit) break;
     const value = select(item);
@@ -152,7 +153,8 @@ function versionInPath({ request, state }: Context): Version {
 }
 
 function idsInPath({ request, state }: Context): number[] {
-  const [id, guid] = [request.parameter('id'), request.parameter('guid')];
+  const id = request.parameter('id');
+  const guid = request.parameter('guid');
   return guid === '' ? [/^\d+$/.test(id) ? Number(id) : NaN] : state.idsOfGuid(guid.toLowerCase());
 }
 
@@ -183,7 +185,8 @@ async function preferredUse(context: Context): Promise<Version> {
 }
 
 function compareVersions(a: Version, b: Version): number {
-  return a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1;
+  if (a.subject === b.subject) return a.version - b.version;
+  return a.subject < b.subject ? -1 : 1;
 }
 
 function isReadable({ request, state }: Context, id: number, includesDeleted: boolean): boolean {
@@ -256,7 +259,8 @@ function listReferrers(context: Context): Promise<Reply> {
 
 async function getByMetadata(context: Context): Promise<Reply> {
   const { request, state, scheduler } = context;
-  const [keys, values] = [request.query.getAll('key'), request.query.getAll('value')];
+  const keys = request.query.getAll('key');
+  const values = request.query.getAll('value');
   for (const version of requireVersions(state, request.subject, request.flag('deleted')).reverse()) {
     const actual = metadataProperties(schemaOf(state, version).content, keys);
     if (actual.every((value, index) => value === values[index])) return versionReply(context, version);

@@ -35,8 +35,11 @@ function slowDown<Name extends string>(
   name: Name,
 ): () => number {
   const { clock } = world;
-  const [original, monotonic] = [target[name], clock.monotonic.bind(clock)];
-  let [spent, calls, highest] = [0, 0, 0];
+  const original = target[name];
+  const monotonic = clock.monotonic.bind(clock);
+  let spent = 0;
+  let calls = 0;
+  let highest = 0;
   vi.spyOn(clock, 'monotonic').mockImplementation(() => monotonic() + spent);
   const yieldNow = Scheduler.prototype.yield.bind(Scheduler.of(world));
   vi.spyOn(Scheduler.of(world), 'yield').mockImplementation(() => yieldNow().then(() => void (calls = 0)));

@@ -20,9 +20,14 @@ export function formatDateTime(nanos: bigint): string {
   const inCycle = ((nanos % nanosPerCycle) + nanosPerCycle) % nanosPerCycle;
   const date = new Date(Number(inCycle / 1_000_000n));
   const year = date.getUTCFullYear() + 400 * Number((nanos - inCycle) / nanosPerCycle);
-  const yearText = year < 0 ? `-${pad(-year, 6)}` : year > 9999 ? `+${pad(year, 6)}` : pad(year, 4);
+  const yearText = formatYear(year);
   const day = `${yearText}-${pad(date.getUTCMonth() + 1, 2)}-${pad(date.getUTCDate(), 2)}`;
   return `${day}T${formatTime(inCycle % nanosPerDay)}`;
+}
+
+function formatYear(year: number): string {
+  if (year < 0) return `-${pad(-year, 6)}`;
+  return year > 9999 ? `+${pad(year, 6)}` : pad(year, 4);
 }
 
 /** Parses a time from 00:00 to 24:00. Returns undefined for other text. */
@@ -39,7 +44,8 @@ export function parseTimestamp(text: string): bigint | undefined {
   const match = /^(\d{4}|[+-]\d{6,9})-(\d\d)-(\d\d)T([\d:.]+)(?:Z|([+-])(\d\d:\d\d))$/.exec(text);
   if (match === null) return undefined;
   const [, year = '', month, day, timeText = '', sign, offsetText = '00:00'] = match;
-  const [time, offset] = [parseTime(timeText), parseTime(offsetText)];
+  const time = parseTime(timeText);
+  const offset = parseTime(offsetText);
   const cycles = Math.floor((Number(year) - 1970) / 400);
   const date = new Date(Date.UTC(Number(year) - 400 * cycles, Number(month) - 1, Number(day)));
   if (time === undefined || offset === undefined || date.getUTCMonth() + 1 !== Number(month)) return undefined;

@@ -97,14 +97,16 @@ export class RegistryClient {
    */
   async register(subject: string, schema: Schema, options: NormalizeOptions & ImportOptions = {}): Promise<number> {
     const { normalize, id, version, guid } = options;
-    const [path, body] = [['subjects', subject, 'versions'], { ...contentOf(schema), id, version, guid }];
+    const path = ['subjects', subject, 'versions'];
+    const body = { ...contentOf(schema), id, version, guid };
     const request = { method: 'POST', path, query: { normalize }, body, expects: hasId } as const;
     return (await this.#transport.send<{ id: number }>(request)).id;
   }
 
   /** Finds a schema in a subject. Fails with error code 40401 or 40403 if the subject or the schema does not exist. */
   lookup(subject: string, schema: Schema, options: NormalizeOptions & ListOptions = {}): Promise<SchemaVersion> {
-    const [path, query] = [['subjects', subject], { normalize: options.normalize, deleted: options.deleted }];
+    const path = ['subjects', subject];
+    const query = { normalize: options.normalize, deleted: options.deleted };
     return this.#schema({ method: 'POST', path, query, body: contentOf(schema), expects: isVersion });
   }
 

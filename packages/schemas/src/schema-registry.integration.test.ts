@@ -77,7 +77,8 @@ async function startProxy(fault?: Fault) {
 describe('the REST client', () => {
   test('registers, finds, checks and deletes the versions of a subject', async () => {
     const subject = 'a/b c';
-    const [first, second] = [recordOf('A'), recordOf('A', { name: 'a', type: 'int', default: 0 })];
+    const first = recordOf('A');
+    const second = recordOf('A', { name: 'a', type: 'int', default: 0 });
     const id = await registry.register(subject, first);
     await registry.register(subject, second);
     expect(await registry.listSubjects({ prefix: 'a/' })).toEqual([subject]);

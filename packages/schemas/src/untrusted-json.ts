@@ -23,7 +23,10 @@ const [quote, backslash, comma, openArray, closeArray, openObject, closeObject] 
 
 /** Returns the nesting depth and the approximate number of values, which determine the cost of `JSON.parse`. */
 export function measureJson(text: string): { depth: number; values: number } {
-  let [depth, level, values, isInString] = [0, 0, 0, false];
+  let depth = 0;
+  let level = 0;
+  let values = 0;
+  let isInString = false;
   for (let index = 0; index < text.length; index++) {
     const code = text.charCodeAt(index);
     if (code === quote) isInString = !isInString;

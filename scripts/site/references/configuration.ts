@@ -36,8 +36,7 @@ export function configurationReference(kind: keyof typeof introductions): string
 
 function entryOf(definition: ConfigDefinition, isBrokerKey: boolean): string {
   const { name, type, documentation, synonyms, update } = definition;
-  const fallback =
-    definition.default === undefined ? 'required' : definition.default === null ? 'none' : code(definition.default);
+  const fallback = defaultText(definition.default);
   const valid = validValuesOf(definition);
   const facts = [
     `Type: ${type}`,
@@ -50,10 +49,16 @@ function entryOf(definition: ConfigDefinition, isBrokerKey: boolean): string {
   return blocks(`### ${name}`, text(documentation), facts.join(' · '));
 }
 
+function defaultText(value: string | null | undefined): string {
+  if (value === undefined) return 'required';
+  return value === null ? 'none' : code(value);
+}
+
 function validValuesOf({ validator }: ConfigDefinition): string | undefined {
   if (validator?.kind === 'oneOf') return validator.values.map(code).join(', ');
   if (validator?.kind !== 'range') return undefined;
   const { min, max, or = [] } = validator;
-  const range = max === undefined ? `at least ${min}` : min === undefined ? `at most ${max}` : `${min} to ${max}`;
+  const boundedRange = min === undefined ? `at most ${max}` : `${min} to ${max}`;
+  const range = max === undefined ? `at least ${min}` : boundedRange;
   return [range, ...or].join(', or ');
 }

@@ -13,7 +13,8 @@ export type ObjectStoreName = 'seaweedfs' | 'rclone' | 'minio';
 
 const bucket = 'tidelog';
 const region = 'us-east-1';
-const [accessKeyId, secretAccessKey] = ['test-key', 'test-secret'];
+const accessKeyId = 'test-key';
+const secretAccessKey = 'test-secret';
 const host = '127.0.0.1';
 const seaweedPortFlags = ['s3', 'master', 'volume', 'filer', 'admin'].flatMap((name) => [
   `${name}.port`,

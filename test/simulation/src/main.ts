@@ -95,7 +95,8 @@ async function run(seed: number, liveness: LivenessScenario | undefined): Promis
     liveness === undefined || flags.ordinary
       ? { seed, mutation, liveness, faults: faultsOf(flags.faults), faultMs: faultMs(), settings: settings(seed) }
       : { seed, mutation, ...directedRun(liveness, settings(seed)) };
-  const simulate = flags.incidents ? runIncidents : flags.mirror ? runMirrorSeed : (named?.run ?? runSeed);
+  const runWithoutIncidents = flags.mirror ? runMirrorSeed : (named?.run ?? runSeed);
+  const simulate = flags.incidents ? runIncidents : runWithoutIncidents;
   const result = await simulate({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
   const runsTwice = flags.twice || seed % determinismInterval === 0;
   if (!runsTwice || result.violation !== undefined) return result;

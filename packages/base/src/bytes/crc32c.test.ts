@@ -8,7 +8,8 @@ test('the table-based CRC-32C matches the native one for any length and seed', (
   const random = new SeededRandom(1);
   const bytes = Buffer.from(Array.from({ length: 300 }, () => random.below(256)));
   for (let length = 0; length < 40; length++) {
-    const [head, tail] = [bytes.subarray(0, length), bytes.subarray(length)];
+    const head = bytes.subarray(0, length);
+    const tail = bytes.subarray(length);
     expect(crc32cByTables(head)).toBe(native(head));
     expect(crc32cByTables(tail, crc32cByTables(head))).toBe(native(bytes));
   }

@@ -510,11 +510,18 @@ function makeDirectoryWithParents(path: string): void {
 function diskError(path: string, error: unknown): DiskError {
   if (error instanceof DiskError) return error;
   const raw = (error as { code?: unknown }).code;
-  const named =
-    raw === 'EROFS' || raw === 'EPERM' ? 'EACCES' : raw === 'ENFILE' ? 'EMFILE' : raw === 'EDQUOT' ? 'ENOSPC' : raw;
+  const named = equivalentCodes.get(raw) ?? raw;
   const code = typeof named === 'string' && knownCodes.has(named) ? (named as DiskErrorCode) : 'OTHER';
   return new DiskError(code, path, error);
 }
+
+/** Error codes that callers handle like a more common one. */
+const equivalentCodes = new Map<unknown, DiskErrorCode>([
+  ['EROFS', 'EACCES'],
+  ['EPERM', 'EACCES'],
+  ['ENFILE', 'EMFILE'],
+  ['EDQUOT', 'ENOSPC'],
+]);
 
 /** Fills `into` from the page cache. Returns false if any byte is not cached, or if the call fails. */
 type CachedRead = (file: number, position: number, into: Buffer) => boolean;

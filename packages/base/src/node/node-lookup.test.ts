@@ -14,9 +14,14 @@ function resolverWithDeadNames(): { resolver: NameResolver; systemLookups: strin
       if (host === 'unknown') return Promise.reject(new Error('ENOTFOUND'));
       return host.startsWith('dead') ? new Promise(() => {}) : Promise.resolve(at('10.0.0.1'));
     },
-    direct: (host) => Promise.resolve(host.startsWith('dead') ? undefined : host === 'live' ? at('10.0.0.2') : []),
+    direct: (host) => Promise.resolve(directResultOf(host)),
   });
   return { resolver, systemLookups };
+}
+
+function directResultOf(host: string) {
+  if (host.startsWith('dead')) return undefined;
+  return host === 'live' ? at('10.0.0.2') : [];
 }
 
 test('without a stall, the operating system resolves every name, and no result is cached', async () => {

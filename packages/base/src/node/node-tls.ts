@@ -41,7 +41,10 @@ export function writeLargeBuffersSeparately(stream: TLSSocket): void {
         run.push({ chunk: part, encoding });
         free -= part.length;
         offset += part.length;
-        if (offset === chunk.length) [at, offset] = [at + 1, 0];
+        if (offset === chunk.length) {
+          at = at + 1;
+          offset = 0;
+        }
       }
       writeJoined(run, next);
     };

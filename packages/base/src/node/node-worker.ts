@@ -46,7 +46,8 @@ class Channel<T extends Functions<T>> implements Remote<T> {
 
   call<Name extends keyof T & string>(name: Name, ...args: Parameters<T[Name]>): Promise<Awaited<ReturnType<T[Name]>>> {
     if (this.#closedBy !== undefined) return Promise.reject(this.#closedBy);
-    const [id, call] = [this.#nextId++, Promise.withResolvers<unknown>()];
+    const id = this.#nextId++;
+    const call = Promise.withResolvers<unknown>();
     this.#send(id, name, args);
     this.#calls.set(id, call);
     return call.promise as Promise<Awaited<ReturnType<T[Name]>>>;
@@ -224,7 +225,8 @@ function watch(
   let limitMs = maxStallMs * startupFactor;
   let isSampling = false;
   const onResponse = (bytes: number): void => {
-    [waitedMs, limitMs] = [0, maxStallMs];
+    waitedMs = 0;
+    limitMs = maxStallMs;
     check(bytes);
   };
   // Both requests fail only if the worker has stopped, which is reported elsewhere.

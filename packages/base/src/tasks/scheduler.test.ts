@@ -123,7 +123,9 @@ test('the Node.js event loop completes an iteration between two slices', async (
   for (let slice = 0; slice < 10; slice++) {
     let hasIterated = false;
     world.timers.endOfTurn(() => (hasIterated = true));
-    while (!scheduler.mustYield);
+    while (!scheduler.mustYield) {
+      // Block the event loop.
+    }
     await scheduler.yield();
     expect(hasIterated).toBe(true);
   }

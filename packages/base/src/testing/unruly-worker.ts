@@ -30,14 +30,19 @@ function functionsOf(parent: Remote<Parent>, data: unknown): Unruly {
     crash: () => new Promise(() => void Promise.reject(new Error('unhandled'))),
     exit: () => process.exit(3),
     hang: () => {
-      for (;;);
+      for (;;) {
+        // Block the event loop.
+      }
     },
     fillHeap: () => {
       for (;;) kept.push(Array.from({ length: 10_000 }, () => ({})));
     },
     fillBuffers: () => new Promise(keepBuffer),
     fillBuffersAndHang: () => {
-      for (keepBuffer(); ;);
+      keepBuffer();
+      for (;;) {
+        // Block the event loop.
+      }
     },
   };
 }

@@ -53,7 +53,8 @@ test('a transaction that starts while the coordinator reports the previous one a
   const { virtual, transactions, replica, begin, commit, checkTwice } = await setUp();
   await begin();
   const resolve = transactions.resolve.bind(transactions);
-  const [arrived, responded] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const arrived = Promise.withResolvers<void>();
+  const responded = Promise.withResolvers<void>();
   const requests = vi
     .spyOn(transactions, 'resolve')
     .mockImplementationOnce((...args) =>

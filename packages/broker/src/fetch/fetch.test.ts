@@ -332,7 +332,8 @@ test('a read_committed fetch searches the aborted transactions only up to the en
 test('a fetch delays later requests while it reads from disk, but not while it waits for records', async () => {
   await produce(broker, { topicId });
   const log = must(broker.replicas.get('events', 0)?.log);
-  const [read, disk] = [log.read.bind(log), Promise.withResolvers<void>()];
+  const read = log.read.bind(log);
+  const disk = Promise.withResolvers<void>();
   vi.spyOn(log, 'read').mockImplementationOnce((options) => disk.promise.then(() => read(options)));
   const steps = vi.spyOn(Scheduler.prototype, 'run');
   onTestFinished(() => steps.mockRestore());

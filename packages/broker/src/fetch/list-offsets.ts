@@ -105,7 +105,8 @@ async function lookUp(
   const { log } = replica;
   if (log === undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
   const isConsumer = request.replicaId === -1;
-  const bound: ReadBound = !isConsumer ? 'logEnd' : request.isolationLevel === 1 ? 'lastStableOffset' : 'highWatermark';
+  const consumerBound = request.isolationLevel === 1 ? 'lastStableOffset' : 'highWatermark';
+  const bound: ReadBound = !isConsumer ? 'logEnd' : consumerBound;
   const isUnknown = isConsumer && !replica.core.isHighWatermarkCurrent;
   const version = context.apiVersion;
   const unknown = version >= offsetNotAvailableSince ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE;

@@ -50,6 +50,7 @@ test('only the requests that place replicas wait for an active broker, and they 
   expect(sent).toBe(1);
   isActive = true;
   await until(() => sent === 3, 'the waiting requests');
-  [isActive, isStopping] = [false, true];
+  isActive = false;
+  isStopping = true;
   await expect(forwarding.forward(CreateTopics, request, context)).rejects.toThrow('shutting down');
 });

@@ -69,7 +69,8 @@ async function runAll<T>(steps: Generator<Promise<unknown> | undefined, T, undef
 
 test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])('a large %s batch is validated in steps', async (codec) => {
   const validate = (records: Chunks, overrides: Partial<LogConfig> = {}, used = 0) => {
-    const [header, config] = [must(readBatchHeader(records)), { ...defaultLogConfig, ...log, ...overrides }];
+    const header = must(readBatchHeader(records));
+    const config = { ...defaultLogConfig, ...log, ...overrides };
     const decompressed = { bytes: used, maxBytes: 10_000_000 };
     expect(validateSmallBatch(records, header, { config, decompressed, wallNow: timestamp })).toBeUndefined();
     const steps = validateLargeBatch(records, header, { config, decompressed, wallNow: timestamp });
@@ -102,7 +103,8 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
       const record = { key: null, value: Buffer.alloc(100_000), timestamp };
       return Chunks.of(buildBatch({ records: Array.from({ length }, () => record), codec }));
     };
-    const [small, expanding] = [batchOf(10), batchOf(30)];
+    const small = batchOf(10);
+    const expanding = batchOf(30);
     await produce(broker, { topicId, records: small });
     // Stop the clock, so that only a batch's size can make Produce yield.
     const { clock } = broker.world;
@@ -138,7 +140,8 @@ test('a slow gzip batch is validated in steps even if most of it has no output',
   const bytes = Buffer.concat([batch.subarray(0, blocksAt), emptyBlocks, batch.subarray(blocksAt)]);
   bytes.writeInt32BE(bytes.length - 12, 8);
   const records = Chunks.of(bytes);
-  const [header, options] = [must(readBatchHeader(records)), { config: defaultLogConfig, wallNow: timestamp }];
+  const header = must(readBatchHeader(records));
+  const options = { config: defaultLogConfig, wallNow: timestamp };
   let checks = 0;
   expect(validateSmallBatch(records, header, { ...options, isOverdue: () => ++checks === 3 })).toBeUndefined();
   expect(validateSmallBatch(records, header, options)?.error).toBe(ErrorCode.NONE);

@@ -36,7 +36,8 @@ export const acceptLoss = handler(AcceptLoss, [0, 0], async (deps: Deps, request
 
 async function accept(deps: Deps, { topic, partition, validateOnly, takesOver, copies }: RequestOf<typeof AcceptLoss>) {
   const { world, logger, store, controller, replicas } = deps;
-  const [replica, log] = [replicas.get(topic, partition), store.get(topic, partition)];
+  const replica = replicas.get(topic, partition);
+  const log = store.get(topic, partition);
   if (replica === undefined || log?.topicId !== replica.topicId)
     throw new ProtocolError(replicas.errorOf(topic, partition), 'the broker has no log of this partition');
   const { topicId, directoryId } = log;

@@ -23,7 +23,8 @@ test('thousands of directory assignments are sent in consecutive batches without
     nodeId: 1,
     brokerEpoch: () => 1,
   });
-  const [topicId, directoryId] = [randomUuid(world.random), randomUuid(world.random)];
+  const topicId = randomUuid(world.random);
+  const directoryId = randomUuid(world.random);
   for (let partition = 0; partition < 2400; partition++) assignments.report({ topicId, partition, directoryId });
   await until(() => reported.flat().length === 2400, 'the last report', 1500);
   expect(Math.max(...reported.map(({ length }) => length))).toBeLessThanOrEqual(500);

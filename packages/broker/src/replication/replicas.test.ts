@@ -3,7 +3,8 @@ import { expect, test } from 'vitest';
 import { brokersOfPartition, brokerViewOf } from './replicas.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-const [good, failed] = ['GGGGGGGGGGGGGGGGGGGGGA', 'FFFFFFFFFFFFFFFFFFFFFA'];
+const good = 'GGGGGGGGGGGGGGGGGGGGGA';
+const failed = 'FFFFFFFFFFFFFFFFFFFFFA';
 
 /** Returns an image in which broker 1 has two log directories with one replica each, and one directory has failed. */
 function imageAfterFailure(): MetadataImage {

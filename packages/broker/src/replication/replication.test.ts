@@ -184,7 +184,10 @@ test('an ISR check of many partitions yields to the event loop between batches',
       if (type !== 'brokersChanged') return;
       notified.push(replica.partition);
       // At 0.5 ms each, 200 replicas take far too long to be processed in one event loop iteration.
-      for (const end = world.clock.monotonic() + 0.5; world.clock.monotonic() < end;);
+      const end = world.clock.monotonic() + 0.5;
+      while (world.clock.monotonic() < end) {
+        // Block the event loop.
+      }
     };
   }
   cluster.controller.fence(2, true);
@@ -285,7 +288,10 @@ test('a produce to a recreated topic is not appended to the replica of the delet
   const { replicas, world } = cluster.broker(1);
   // Make each election slow enough that the broker defers later metadata changes to another event loop iteration.
   const onElected = (): void => {
-    for (const end = world.clock.monotonic() + 12; world.clock.monotonic() < end;);
+    const end = world.clock.monotonic() + 12;
+    while (world.clock.monotonic() < end) {
+      // Block the event loop.
+    }
   };
   replicas.addLeadershipListener({ onElected, onResigned: () => undefined });
   cluster.controller.createTopic({ name: 'slow', topicId: 'SSSSSSSSSSSSSSSSSSSSSQ', replicas: [[1], [1]] });

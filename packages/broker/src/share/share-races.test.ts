@@ -217,7 +217,8 @@ test('a dead letter in flight does not count for a record that is rejected again
   const letters = await virtual.createTopic('dlq.t');
   configure('TOPIC', 'dlq.t', 'errors.deadletterqueue.group.enable', 'true');
   configure('GROUP', 'g', 'errors.deadletterqueue.topic.name', 'dlq.t');
-  const [first, second] = [member('a'), member('b')];
+  const first = member('a');
+  const second = member('b');
   await resultOf(first.fetch());
   void first.close(acknowledgement('REJECT', 0));
   const endProduce = delayNext(virtual.standalone, 'request');

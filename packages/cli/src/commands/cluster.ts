@@ -70,8 +70,10 @@ export async function showBrokers(kafka: Kafka, flags: CommonFlags): Promise<voi
     { title: 'RACK', value: ({ rack }) => rack ?? '' },
     {
       title: 'STATE',
-      value: ({ isFenced, demotion }) =>
-        isFenced ? 'fenced' : demotion === undefined ? 'serving' : `demoted: ${demotion}`,
+      value: ({ isFenced, demotion }) => {
+        if (isFenced) return 'fenced';
+        return demotion === undefined ? 'serving' : `demoted: ${demotion}`;
+      },
     },
   ]);
   // Apache Kafka has no health reports and no demotions.

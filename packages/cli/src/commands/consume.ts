@@ -210,7 +210,7 @@ function shareSource(
   group: string,
   flags: ConsumeFlags,
 ): RecordSource {
-  const outcome = flags.release === true ? 'release' : flags.reject === true ? 'reject' : 'accept';
+  const outcome = outcomeOf(flags);
   const consumer = kafka.shareConsumer({
     group,
     topics: topics.map((name) => decoder.topic(name)),
@@ -229,6 +229,11 @@ function shareSource(
     },
     close: () => consumer.close(),
   };
+}
+
+function outcomeOf(flags: ConsumeFlags): 'accept' | 'release' | 'reject' {
+  if (flags.release === true) return 'release';
+  return flags.reject === true ? 'reject' : 'accept';
 }
 
 function consumerSource(

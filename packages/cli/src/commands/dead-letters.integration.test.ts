@@ -26,7 +26,8 @@ async function run(line: string): Promise<string> {
 const read = (topic: string) => Array.fromAsync(kafka.consumer({ topics: [topic], stopAtEnd: true }));
 
 test("a replay copies a consumer's matching dead letters without their headers, and leaves them in place", async () => {
-  const [deadLetter, replay] = ['failed', 'orders.billing.replay'];
+  const deadLetter = 'failed';
+  const replay = 'orders.billing.replay';
   await kafka.admin.createTopics({ orders: {}, [deadLetter]: {}, [replay]: {} });
   await kafka.producer().send(
     'orders',

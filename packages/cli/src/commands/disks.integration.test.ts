@@ -8,11 +8,13 @@ import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 const rateKey = 'replica.alter.log.dirs.io.max.bytes.per.second';
 let nodes: FormattedNodes;
 let kafka: Kafka;
-let [a, b] = ['', ''];
+let a = '';
+let b = '';
 
 beforeAll(async () => {
   nodes = await FormattedNodes.create(1);
-  [a, b] = [join(nodes.directory, 'a'), join(nodes.directory, 'b')];
+  a = join(nodes.directory, 'a');
+  b = join(nodes.directory, 'b');
   nodes.configure(1, { 'log.dirs': `${a},${b}`, 'metadata.log.dir': nodes.logDir(1) });
   await nodes.format(1, '--standalone');
   await nodes.start(1);

@@ -112,9 +112,13 @@ async function execute(
     flags.dryRun === true
       ? []
       : await moveReplicas(admin, moves, { brokerId: Number(flags.broker), throttle, onProgress });
+  const stateOf = (one: PlannedMove): string => {
+    if (flags.dryRun === true) return 'planned';
+    return failed.includes(one) ? 'failed' : 'moved';
+  };
   const rows = moves.map((one) => ({
     ...one,
-    state: flags.dryRun === true ? 'planned' : failed.includes(one) ? 'failed' : 'moved',
+    state: stateOf(one),
   }));
   if (flags.json === true) printJson(rows);
   else if (rows.length > 0) {

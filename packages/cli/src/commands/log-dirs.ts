@@ -75,7 +75,10 @@ function printReplicas(directories: readonly Directory[]): void {
     replicas.map((replica) => ({ broker, path, name: partitionName(replica), ...replica })),
   );
   printTable(
-    rows.toSorted((a, b) => (a.name === b.name ? a.broker - b.broker : a.name < b.name ? -1 : 1)),
+    rows.toSorted((a, b) => {
+      if (a.name === b.name) return a.broker - b.broker;
+      return a.name < b.name ? -1 : 1;
+    }),
     [
       { title: 'PARTITION', value: ({ name }) => name },
       { title: 'BROKER', value: ({ broker }) => broker, right: true },

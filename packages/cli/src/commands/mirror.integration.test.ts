@@ -12,7 +12,8 @@ beforeAll(async () => {
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
   const settings = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };
   [from, to] = await Promise.all([createCluster({ settings }), createCluster({ settings })]);
-  [source, target] = [new Kafka(from.bootstrap), new Kafka(to.bootstrap)];
+  source = new Kafka(from.bootstrap);
+  target = new Kafka(to.bootstrap);
 });
 afterAll(async () => {
   await Promise.all([source.close(), target.close()]);

@@ -229,7 +229,7 @@ async function measureLatency(kafka: Kafka, options: LatencyOptions): Promise<Su
 type Reader = (value: string) => Partial<ProducerOptions>;
 
 const readers: Readonly<Record<string, Reader>> = {
-  acks: (value) => ({ acks: value === 'all' || value === '-1' ? 'all' : value === '0' ? 0 : 1 }),
+  acks: (value) => ({ acks: acksOf(value) }),
   'batch.size': (value) => ({ batchBytes: Number(value) }),
   'buffer.memory': (value) => ({ maxBufferedBytes: Number(value) }),
   'compression.type': (value) => ({ compression: value as ProducerOptions['compression'] }),
@@ -239,6 +239,11 @@ const readers: Readonly<Record<string, Reader>> = {
   'max.in.flight.requests.per.connection': (value) => ({ maxInFlight: Number(value) }),
   'max.request.size': (value) => ({ maxRequestBytes: Number(value) }),
 };
+
+function acksOf(value: string): 'all' | 0 | 1 {
+  if (value === 'all' || value === '-1') return 'all';
+  return value === '0' ? 0 : 1;
+}
 
 /**
  * Converts Kafka producer properties (`--producer-props acks=all linger.ms=5`) to options of Tidelog's client. Throws

@@ -125,7 +125,8 @@ async function cancel(kafka: Kafka, flags: FileFlags): Promise<void> {
 
 async function verify(kafka: Kafka, flags: FileFlags): Promise<void> {
   const entries = readPartitionsFile(flags.reassignmentJsonFile, { replicas: true });
-  const [current, active] = [await currentAssignment(kafka, entries), await listReassignments(kafka.admin)];
+  const current = await currentAssignment(kafka, entries);
+  const active = await listReassignments(kafka.admin);
   const unfinished = await unfinishedMoves(kafka.admin, entries);
   const rows = entries.map((entry) => {
     const name = `${entry.topic}-${entry.partition}`;

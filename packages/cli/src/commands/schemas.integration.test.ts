@@ -37,7 +37,8 @@ async function run(line: string, registryUrl = cluster.schemaRegistryUrl) {
   vi.stubEnv('XDG_CONFIG_HOME', directory);
   vi.stubEnv('KAFKA_BOOTSTRAP_SERVERS', line.startsWith('schemas') ? undefined : cluster.bootstrap);
   vi.stubEnv('SCHEMA_REGISTRY_URL', registryUrl);
-  let [stdout, stderr] = ['', ''];
+  let stdout = '';
+  let stderr = '';
   using _log = vi.spyOn(console, 'log').mockImplementation((text) => void (stdout += `${text}\n`));
   using _warn = vi.spyOn(console, 'warn').mockImplementation((text) => void (stderr += `${text}\n`));
   using _error = vi.spyOn(console, 'error').mockImplementation((text) => void (stderr += `${text}\n`));

@@ -146,7 +146,8 @@ async function get(subject: string | undefined, version: string | undefined, fla
 
 async function register(subject: string, file: string, flags: Flags): Promise<void> {
   const registry = await registryOf(flags);
-  const [schema, options] = [await readSchema(registry, file, flags), { normalize: flags.normalize }];
+  const schema = await readSchema(registry, file, flags);
+  const options = { normalize: flags.normalize };
   const id = await registry.register(subject, schema, options);
   const { version } = await registry.lookup(subject, schema, options);
   if (flags.json === true) printJson({ subject, version, id });

@@ -30,7 +30,8 @@ test('a client can authenticate with a delegation token until the token is expir
   for (const user of ['alice', 'bob']) {
     await run(admin, 'security', 'users', 'set', user, '--password', 'x');
   }
-  const [alice, bob] = ['username="alice" password="x"', 'username="bob" password="x"'];
+  const alice = 'username="alice" password="x"';
+  const bob = 'username="bob" password="x"';
 
   const created = await run(alice, 'security', 'tokens', 'create', '--renewer-principal', 'User:bob', '--json');
   const [{ tokenId, hmac, owner }] = JSON.parse(created) as [{ tokenId: string; hmac: string; owner: string }];

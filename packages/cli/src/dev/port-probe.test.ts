@@ -11,6 +11,8 @@ test('the port probe distinguishes used and free ports, even if the event loop s
 
   const plan = findPorts(1, port);
   const busySince = performance.now();
-  while (performance.now() - busySince < 400);
+  while (performance.now() - busySince < 400) {
+    // Block the event loop.
+  }
   expect((await plan).brokers[0]?.kafka).toBe(port);
 });

@@ -68,7 +68,8 @@ async function awaitMoves(
     const logs = directories.flatMap(({ path, replicas }) => replicas.map((replica) => ({ ...replica, path })));
     const byName = (isFuture: boolean) =>
       new Map(logs.filter((log) => log.isFuture === isFuture).map((log) => [partitionName(log), log]));
-    const [current, future] = [byName(false), byName(true)];
+    const current = byName(false);
+    const future = byName(true);
     const active = moves.map(partitionName).filter((name) => future.has(name));
     if (active.length === 0) {
       // The replicas of an offline directory are not listed.

@@ -33,7 +33,10 @@ export async function list(kafka: Kafka, flags: ListFlags): Promise<void> {
     { title: 'STATE', value: (group) => group.state },
     {
       title: 'LAG',
-      value: ({ lag, topics }) => (lag === null ? 'unknown' : topics.length === 0 ? '-' : lag),
+      value: ({ lag, topics }) => {
+        if (lag === null) return 'unknown';
+        return topics.length === 0 ? '-' : lag;
+      },
       right: true,
     },
     { title: 'TOPICS', value: ({ topics }) => topics.join(', ') },

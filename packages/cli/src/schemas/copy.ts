@@ -26,7 +26,8 @@ export async function copy(flags: CopyFlags): Promise<void> {
   const { exclude, dryRun = false, timeout } = flags;
   const open = async (url: string, file?: string): Promise<SchemaRegistry> =>
     connect(url, { ...(file !== undefined && (await readClientConfig(file))), timeout });
-  const [from, to] = [await open(flags.from, flags.fromConfig), await open(flags.to, flags.toConfig)];
+  const from = await open(flags.from, flags.fromConfig);
+  const to = await open(flags.to, flags.toConfig);
   using progress = new PhaseProgress();
   const versions = (await Array.fromAsync(from.allVersions())).filter(({ subject }) => !exclude?.test(subject));
   console.error(`Read ${counted(versions.length, 'version')} from the source. Comparing them with the target.`);
@@ -82,7 +83,8 @@ async function readTarget(registry: SchemaRegistry, source: Contents): Promise<T
   for (const [id, schema] of found) if (schema !== undefined) schemas.set(id, schema);
   const rejections = await readEach(source.versions, async (version) => {
     const { subject, id, guid = '', references = [] } = version;
-    const [sameId, sameGuid] = [schemas.get(id), byGuid.get(guid)];
+    const sameId = schemas.get(id);
+    const sameGuid = byGuid.get(guid);
     if (subject.startsWith(':.')) return 'contexts are not supported';
     if (sameId !== undefined)
       return (await isSame(registry, version, sameId)) ? undefined : `ID ${id} is a different schema in the target`;

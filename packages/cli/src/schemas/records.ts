@@ -47,7 +47,9 @@ async function serdesOf(flags: RecordSchemaFlags): Promise<Map<Part, Serde<strin
   const registry = await registryOf(flags);
   return new Map(
     wanted.map((part) => {
-      const [subject, id, message] = [flags[`${part}Subject`], flags[`${part}SchemaId`], flags[`${part}Message`]];
+      const subject = flags[`${part}Subject`];
+      const id = flags[`${part}SchemaId`];
+      const message = flags[`${part}Message`];
       return [part, registry.dynamic({ subject, message, id: id === undefined ? undefined : Number(id) })];
     }),
   );

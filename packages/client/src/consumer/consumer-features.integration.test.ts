@@ -85,7 +85,8 @@ test.each(['none', 'classic', 'consumer'] as const)(
   'the subscription changes while running (group: %s)',
   async (kind) => {
     const { kafka } = shared;
-    const [before, after] = [`before-${kind}`, `after-${kind}`];
+    const before = `before-${kind}`;
+    const after = `after-${kind}`;
     for (const name of [before, after]) await filledTopic(kafka, name, 1);
     const group = kind === 'none' ? {} : { group: before, protocol: kind };
     const consumer = kafka.consumer({ ...group, topics: [before] });
@@ -101,7 +102,8 @@ test.each(['none', 'classic', 'consumer'] as const)(
 
 test('a member without partitions logs why after a delay, and stops once the group has reached the end', async () => {
   const options = { ...(await filledTopic(shared.kafka, 'spare', 2)), stopAtEnd: true };
-  const [started, explained] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()];
+  const started = Promise.withResolvers<void>();
+  const explained = Promise.withResolvers<string>();
   await using owner = shared.kafka.consumer(options);
   const owning = owner.run(() => (started.resolve(), explained.promise)).then(() => owner.commit());
   await started.promise;

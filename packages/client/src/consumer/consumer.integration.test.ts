@@ -303,7 +303,7 @@ test('a manually assigned consumer recommits unchanged offsets so that they do n
   await produce(kafka, 'quiet', ['a']);
   for (let runs = 0; runs < 2; runs++) {
     const consumer = kafka.consumer({ group: 'quiet-reader', topics: ['quiet'], partitions: [0], stopAtEnd: true });
-    for await (const _ of consumer);
+    await Array.fromAsync(consumer);
     await consumer.close();
   }
   let commits = 0;
@@ -397,7 +397,8 @@ describe.each(['consumer', 'classic'] as const)('consumer group with the %s prot
     const seen: string[] = [];
     const handler = (message: Message): void => void seen.push(`${message.partition}@${message.offset}`);
     const options = { group: name, topics: [name], protocol, heartbeatIntervalMs: 100 };
-    const [first, second] = [kafka.consumer(options), kafka.consumer(options)];
+    const first = kafka.consumer(options);
+    const second = kafka.consumer(options);
     const firstRun = first.run(handler);
     await until(() => seen.length === 8, 'the first member has read all records');
     const secondRun = second.run(handler);

@@ -47,7 +47,8 @@ test.each(Object.entries({ ...ways, ...moreWays }))(
     let computedMs = 0;
     const clock = { wall: () => world.clock.wall(), monotonic: () => world.clock.monotonic() + computedMs };
     await using kafka = new Kafka({ brokers: shared.servers.bootstrap, world: { ...world, clock } });
-    let [inThisIteration, most] = [0, 0];
+    let inThisIteration = 0;
+    let most = 0;
     await read(kafka.consumer({ topics: [topic], stopAtEnd: true }), () => {
       computedMs += 10;
       if (inThisIteration++ === 0) setImmediate(() => (inThisIteration = 0));
@@ -95,7 +96,8 @@ test.each([
 ] as const)('a %s member leaves its group while its %s is stuck, then rejoins', async (protocol, way) => {
   await using kafka = new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, world: createLoopWorld() });
   const options = await filledTopic(kafka, `stuck-${protocol}`, 3);
-  const [lost, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const lost = Promise.withResolvers<void>();
+  const released = Promise.withResolvers<void>();
   const seen = new Set<number>();
   const onLost = (): void => lost.resolve();
   const consumer = kafka.consumer({ ...options, protocol, processingTimeoutMs: 40, onLost });

@@ -22,7 +22,8 @@ async function drain(consumer: Consumer, handle: (message: Message) => Promise<u
 test('commit() leaves out the message of another consumer that is read by the same function', async () => {
   await using orders = await open('orders', 1);
   await using payments = await open('payments', 1);
-  const [working, checkpointed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const working = Promise.withResolvers<void>();
+  const checkpointed = Promise.withResolvers<void>();
   await Promise.all([
     drain(payments, () => (working.resolve(), checkpointed.promise)),
     drain(orders, () => working.promise.then(() => payments.commit()).finally(checkpointed.resolve)),

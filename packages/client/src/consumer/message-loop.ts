@@ -111,7 +111,8 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
   async #skipInvalid(delivery: Delivery, invalid: BatchRecord, cause: unknown): Promise<Result<M>> {
     const { lease, decoder } = delivery;
     const { slice } = this.#runtime;
-    let [record, error] = [invalid, cause];
+    let record = invalid;
+    let error = cause;
     for (;;) {
       if (error instanceof Interrupted) return await this.#nextLease();
       await this.#report(lease, record, error);
@@ -122,7 +123,8 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
       try {
         return { done: false, value: (await decoder.decode(lease.source, next, lease)) as M };
       } catch (failure) {
-        [record, error] = [next, failure];
+        record = next;
+        error = failure;
       }
     }
   }

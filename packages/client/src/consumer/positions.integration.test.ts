@@ -99,7 +99,8 @@ test('stale metadata for a recreated topic does not reset the position in the ne
 test('a regained partition notices a recreation of the topic whose position it has inherited', () => {
   const { cluster } = shared.kafka;
   const bufferOf = () => new PartitionBuffer(topic('regained', { value: string }), 0, 0);
-  const [former, regained] = [bufferOf(), bufferOf()];
+  const former = bufferOf();
+  const regained = bufferOf();
   const positions = positionsIn(cluster);
   former.onTopicFound('old');
   former.seek(7);

@@ -202,7 +202,8 @@ test('a share consumer without autoRenew keeps its locks while a deserializer ha
   const onCompleted = ({ api }: RequestEvent): void => void (api.name === 'ShareAcknowledge' && renewals++);
   await using kafka = skippingClient({ brokers: shared.servers.bootstrap, requestListener: { onCompleted } });
   const { group } = await sharedTopic(kafka, 'share-hangs', { count: 2 });
-  const [called, recovered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const called = Promise.withResolvers<void>();
+  const recovered = Promise.withResolvers<void>();
   const deserialize = (bytes: Buffer | null) => (called.resolve(), recovered.promise.then(() => String(bytes)));
   const topics = [topic(group, { value: { ...string, deserialize } })];
   const outcomes: string[] = [];

@@ -128,7 +128,8 @@ describe('exactly once', () => {
 
   test('a worker that is paused in a batch restores its partition after another worker has owned it', async () => {
     const { send, worker, reaches } = await counting('zombie');
-    const [entered, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const entered = Promise.withResolvers<void>();
+    const resumed = Promise.withResolvers<void>();
     await send('a');
     const paused = worker('paused');
     const running = paused.run(() => (entered.resolve(), resumed.promise));
@@ -330,7 +331,8 @@ describe('restoring', () => {
     const { admin } = shared.kafka;
     await send('a');
     const { kafka, run } = worker();
-    const [entered, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const entered = Promise.withResolvers<void>();
+    const resumed = Promise.withResolvers<void>();
     const running = run((state) => state.get('b') && (entered.resolve(), resumed.promise));
     await reaches({ a: 1 });
     await send('b');
@@ -581,8 +583,11 @@ describe('health', () => {
     const topics = [topic(name, { key: json(), value: string })];
     await using consumer = shared.kafka.consumer({ topics, maxFetchWaitMs: 20 });
     const read = async (isFirstOnly: boolean): Promise<void> => {
-      const source =
-        way === 'loop' ? consumer : way === 'stream' ? consumer.stream() : consumer.batches({ maxMessages: 1 });
+      const open = () => {
+        if (way === 'loop') return consumer;
+        return way === 'stream' ? consumer.stream() : consumer.batches({ maxMessages: 1 });
+      };
+      const source = open();
       for await (const _ of source) if (isFirstOnly) break;
     };
     await read(true);

@@ -155,7 +155,8 @@ export class TransactionManager {
 
   /** Makes the next transaction begin with InitProducerId, which also registers an expired transactional ID again. */
   renew(): void {
-    [this.#former, this.#identity] = [this.#identity ?? this.#former, undefined];
+    this.#former = this.#identity ?? this.#former;
+    this.#identity = undefined;
   }
 
   #checkResponse(what: string, errorCode: number): void {

@@ -84,7 +84,8 @@ test('records enqueued during a transaction are committed with it', async () => 
 test('a new producer with the same transactional ID fences the old one', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ fenced: {} });
-  const [old, young] = [kafka.producer({ transactionalId: 'one' }), kafka.producer({ transactionalId: 'one' })];
+  const old = kafka.producer({ transactionalId: 'one' });
+  const young = kafka.producer({ transactionalId: 'one' });
   await old.transaction((transaction) => transaction.send('fenced', { value: 'old' }));
   await young.transaction((transaction) => transaction.send('fenced', { value: 'young' }));
   const late = old.transaction((transaction) => transaction.send('fenced', { value: 'late' }));

@@ -66,14 +66,18 @@ export function retryPolicyOf(
 
 /** Splits records into the contents of successive requests. */
 export function* requestsOf(records: readonly RecordInput[]): Generator<RecordInput[]> {
-  let [start, bytes, headers] = [0, 0, 0];
+  let start = 0;
+  let bytes = 0;
+  let headers = 0;
   for (const [index, record] of records.entries()) {
     bytes += maxSizeOfRecord(record);
     headers += record.headers?.length ?? 0;
     const isFull = bytes >= maxRequestBytes || headers >= maxRequestHeaders;
     if (!isFull && index + 1 < Math.min(start + maxJobsPerRequest, records.length)) continue;
     yield records.slice(start, index + 1);
-    [start, bytes, headers] = [index + 1, 0, 0];
+    start = index + 1;
+    bytes = 0;
+    headers = 0;
   }
 }
 

@@ -681,7 +681,8 @@ test('a worker reports each CPU-bound job before it starts the next', async () =
 test('a retry of a removal spares what was added after its first attempt', async () => {
   await using kafka = client();
   await using other = client();
-  const [queue, same] = [kafka.queue('retried'), other.queue('retried')];
+  const queue = kafka.queue('retried');
+  const same = other.queue('retried');
   let skipped = 0;
   /** Withholds the response to one request of the call until `meanwhile` has run, and then loses it. */
   const retried = async <Result>(api: string, call: () => Promise<Result>, meanwhile: () => Promise<unknown>) => {

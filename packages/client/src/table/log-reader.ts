@@ -110,7 +110,8 @@ export class LogReader {
    */
   async load(): Promise<void> {
     const { clock } = this.#cluster.world;
-    const [monotonic, wall] = [clock.monotonic(), clock.wall()];
+    const monotonic = clock.monotonic();
+    const wall = clock.wall();
     let ends: End[];
     do {
       ends = await this.#findEnds(this.#stopped.signal, this.#options.partition);

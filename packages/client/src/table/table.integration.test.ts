@@ -44,7 +44,8 @@ async function write(name: string, values: Record<string, number | null>, partit
 
 /** Writes a record in a transaction that stays open until `abort` is called. */
 async function openTransaction(name: string): Promise<{ abort: () => Promise<unknown> }> {
-  const [written, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const written = Promise.withResolvers<void>();
+  const ended = Promise.withResolvers<void>();
   const done = shared.kafka.producer({ transactionalId: name }).transaction(async (transaction) => {
     await transaction.send(numbers(name), { key: 'aborted', value: 0 });
     written.resolve();
@@ -437,7 +438,9 @@ describe('reloading', () => {
     await write('slow', { gone: null });
     await removeTombstones('slow');
     const world = createNodeWorld();
-    let [suspendedMs, loads, slowLoads] = [0, 0, 1];
+    let suspendedMs = 0;
+    let loads = 0;
+    let slowLoads = 1;
     const clock = { monotonic: () => world.clock.monotonic(), wall: () => world.clock.wall() + suspendedMs };
     await using kafka = client({ world: { ...world, clock } });
     const deserialize = (data: Buffer | null): string => {

@@ -117,7 +117,8 @@ function* securityDefaults(environment: Environment): Generator<Setting> {
 function usersOf(environment: Environment, userVariable: string, passwordVariable: string): [string, string][] {
   const itemsOf = (name: string): string[] =>
     (name.endsWith('S') ? (environment[name] ?? '').split(/[,; ]/) : [environment[name] ?? '']).filter(Boolean);
-  const [users, passwords] = [itemsOf(userVariable), itemsOf(passwordVariable)];
+  const users = itemsOf(userVariable);
+  const passwords = itemsOf(passwordVariable);
   if (users.length === passwords.length) return users.map((user, i) => [user, passwords[i] ?? '']);
   throw new ConfigError(
     'sasl.users',

@@ -100,7 +100,10 @@ function keyOfVariable(name: string): string {
   const key = name
     .slice((isBitnami ? bitnamiPrefix : 'KAFKA_').length)
     .toLowerCase()
-    .replace(/_{1,3}/g, (run) => (run.length === 3 ? '-' : run.length === 2 ? '_' : '.'));
+    .replace(/_{1,3}/g, (run) => {
+      if (run.length === 3) return '-';
+      return run.length === 2 ? '_' : '.';
+    });
   // Bitnami's image keeps the single underscore in the listener names SASL_SSL and SASL_PLAINTEXT.
   return isBitnami ? key.replace(/^(listener\.name\.sasl)\.(ssl|plaintext)\./, '$1_$2.') : key;
 }

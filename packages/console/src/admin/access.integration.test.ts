@@ -269,7 +269,8 @@ async function start(
     const delta = new MetadataDelta(image);
     for (const id of ids) delta.replay({ type: 'removeAccessControlEntry', id });
     ids = grants.map(([permission, pattern, [operation, type]]) => {
-      const [id, name] = [randomUuid(random), type === 'CLUSTER' ? 'kafka-cluster' : 'orders'];
+      const id = randomUuid(random);
+      const name = type === 'CLUSTER' ? 'kafka-cluster' : 'orders';
       delta.replay({
         type: 'accessControlEntry',
         id,
@@ -373,7 +374,8 @@ test('the subjects of an external registry are listed only with DESCRIBE on thei
   const { app, grant } = await start('User:alice', []);
   const lists = (): Promise<unknown[]> =>
     Promise.all(['/subjects', '/subjects?id=1'].map(async (url) => (await app.inject({ url })).json()));
-  const [none, one] = [{ subjects: [], more: 0 }, { subjects: [{ subject: 'orders-value' }] }];
+  const none = { subjects: [], more: 0 };
+  const one = { subjects: [{ subject: 'orders-value' }] };
   expect(await lists()).toEqual([none, none]);
   grant([['ALLOW', 'LITERAL', ['DESCRIBE', 'TOPIC']]]);
   expect(await lists()).toMatchObject([one, one]);
@@ -549,7 +551,8 @@ test('a transaction requires DESCRIBE on its ID, its topics DESCRIBE, and its of
   };
   await kafka.producer({ transactionalId: 'orders' }).transaction(async (transaction) => {
     const { offset: firstOffset } = await transaction.send('orders', { value: 'x' });
-    const [id, partition] = [['DESCRIBE', 'TRANSACTIONAL_ID'] as const, { topic: 'orders', partition: 0 }];
+    const id = ['DESCRIBE', 'TRANSACTIONAL_ID'] as const;
+    const partition = { topic: 'orders', partition: 0 };
     expect(await seen(['READ', 'TOPIC'])).toEqual([]);
     expect(await seen(id)).toEqual([[]]);
     expect(await seen(id, ['DESCRIBE', 'TOPIC'])).toEqual([[partition]]);

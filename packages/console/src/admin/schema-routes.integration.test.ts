@@ -106,7 +106,9 @@ test('returns a version with its references and the other versions', async () =>
 });
 
 test("decodes records with each user's permissions, even after another user has decoded them", async () => {
-  const [order, secret, unknown] = ['{"price":{"cents":5}}', '{"salary":5}', expect.stringContaining('not found')];
+  const order = '{"price":{"cents":5}}';
+  const secret = '{"salary":5}';
+  const unknown = expect.stringContaining('not found');
   expect(await valuesFor('admin')).toEqual([order, secret, unknown]);
   expect(await valuesFor('alice')).toEqual([order, expect.stringContaining('is denied'), unknown]);
   expect(await get('alice', '/topics/orders/records?text=salary')).toMatchObject({ records: [] });
@@ -188,7 +190,8 @@ test('a Protobuf key is selected by name, and logical types are produced as they
   const total = { name: 'total', type: { type: 'bytes', logicalType: 'decimal', precision: 30, scale: 2 } };
   const fields = [total, { name: 'at', type: { type: 'long', logicalType: 'timestamp-micros' } }];
   await register('sales-value', JSON.stringify({ type: 'record', name: 'Sale', fields }));
-  const [key, value] = ['{"id":1}', '{"total":12345678901234567890.12,"at":"2026-01-02T03:04:05.000006Z"}'];
+  const key = '{"id":1}';
+  const value = '{"total":12345678901234567890.12,"at":"2026-01-02T03:04:05.000006Z"}';
   await produce('sales', { key, value, keyMessage: 'Key' });
   const records = [{ key: { decoded: { json: key } }, value: { decoded: { json: value } } }];
   expect(await get('admin', '/topics/sales/records?from=oldest')).toMatchObject({ records });

@@ -62,7 +62,8 @@ function addReadRoutes(app: FastifyInstance, context: SchemaContext): void {
     }),
     (request, reply) =>
       limited(reply, async (): Promise<SubjectView> => {
-        const [registry, { subject }] = [requireRegistry(request), request.params];
+        const registry = requireRegistry(request);
+        const { subject } = request.params;
         const view = await readVersion(registry, { ...request.query, subject });
         return { ...view, versions: await registry.read(`subjects/${encodeURIComponent(subject)}/versions`) };
       }),

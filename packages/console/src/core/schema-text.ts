@@ -13,7 +13,8 @@ export function topicOfSubject(subject: string): string {
 /** Indents an Avro or JSON schema. It works on tokens, because parsing would round 64-bit numbers. */
 export function schemaText({ schemaType, schema }: Pick<SubjectView, 'schemaType' | 'schema'>): string {
   if (schemaType === 'PROTOBUF') return schema;
-  let [text, depth] = ['', 0];
+  let text = '';
+  let depth = 0;
   const newLine = (change: number): string => `\n${'  '.repeat((depth = Math.max(0, depth + change)))}`;
   for (const [token] of schema.matchAll(jsonTokens)) {
     if (token === '}' || token === ']') text += newLine(-1) + token;

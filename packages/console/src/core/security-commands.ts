@@ -26,9 +26,10 @@ export function aclCommand(subcommand: 'create' | 'delete', acls: readonly AclVi
 
 export function entityOptions({ user, clientId, ip }: QuotaView['entity']): string {
   return Object.entries({ user, client: clientId, ip })
-    .flatMap(([part, name]) =>
-      name === undefined ? [] : name === null ? `--${part}-defaults` : `--${part} ${shellWord(name)}`,
-    )
+    .flatMap(([part, name]) => {
+      if (name === undefined) return [];
+      return name === null ? `--${part}-defaults` : `--${part} ${shellWord(name)}`;
+    })
     .join(' ');
 }
 

@@ -89,7 +89,8 @@ export class PartitionReader {
     const { topic, partition, isReadCommitted, fetchBytes } = this.#options;
     const action = `Cannot read offset ${fetchOffset}`;
     const { image } = this.#cluster.metadata;
-    const [leader, topicId] = [image.leaderOf(topic, partition), image.topics.get(topic)?.topicId];
+    const leader = image.leaderOf(topic, partition);
+    const topicId = image.topics.get(topic)?.topicId;
     if (leader === undefined || topicId === undefined) {
       throw new KafkaError('LEADER_NOT_AVAILABLE', `${action}: the partition has no leader`, { retriable: true });
     }
@@ -141,7 +142,8 @@ export class PartitionReader {
         for (const record of isForward ? records : records.reverse()) group.push(record);
         if (group.length < groupRecords && size < groupBytes) continue;
         yield group;
-        [group, size] = [[], 0];
+        group = [];
+        size = 0;
       }
     }
     yield group;

@@ -20,12 +20,14 @@ const sliceBytes = 256 * 1024;
 
 /** Splits records into slices that are small enough for `select`. */
 export function* slicesOf(records: readonly LogRecord[]): Generator<readonly LogRecord[]> {
-  let [start, bytes] = [0, 0];
+  let start = 0;
+  let bytes = 0;
   for (const [index, { key, value }] of records.entries()) {
     bytes += (key?.length ?? 0) + (value?.length ?? 0);
     if (index + 1 - start < sliceRecords && bytes < sliceBytes && index + 1 < records.length) continue;
     yield records.slice(start, index + 1);
-    [start, bytes] = [index + 1, 0];
+    start = index + 1;
+    bytes = 0;
   }
 }
 
@@ -56,7 +58,8 @@ export class RecordSelector {
     const wanted = this.isFiltering ? records : records.slice(0, limit);
     const decodings = await this.#decoder.decode(this.#topic, wanted);
     const matches: RecordView[] = [];
-    let [checked, unreadable] = [0, 0];
+    let checked = 0;
+    let unreadable = 0;
     for (const record of wanted) {
       if (matches.length === limit) break;
       if (this.#scheduler.mustYield) await this.#scheduler.yield();

@@ -38,10 +38,12 @@ export async function searchRanges({ admin, cluster }: Kafka, request: RecordsRe
   ]);
   const ranges = new Map<number, OffsetRange>();
   const offline = new Map<number, OffsetRange | undefined>();
-  let [total, uncommitted] = [0, 0];
+  let total = 0;
+  let uncommitted = 0;
   for (const partition of numbers) {
     const name = partitionName({ topic, partition });
-    const [start, end] = [starts.get(name), stable.get(name)];
+    const start = starts.get(name);
+    const end = stable.get(name);
     const isFinished = cursor?.has(partition) === false;
     const rest = cursor?.get(partition);
     if (start === undefined || end === undefined) {

@@ -321,7 +321,8 @@ test("configuring a group's dead letters requires WRITE on the topic, and CREATE
     const { response } = await send(IncrementalAlterConfigs, request, 'User:a');
     return response.responses.map(({ errorCode }) => errorName(errorCode));
   };
-  const [denied, topic] = [['TOPIC_AUTHORIZATION_FAILED'], resourceOf('topic.name', ` ${name}`)];
+  const denied = ['TOPIC_AUTHORIZATION_FAILED'];
+  const topic = resourceOf('topic.name', ` ${name}`);
   expect(await alter([], topic)).toEqual(denied);
   expect([...(await send(AlterConfigs, topic, 'User:a')).rejections]).toEqual(denied);
   expect(await alter(['WRITE TOPIC'], topic)).toEqual(denied);

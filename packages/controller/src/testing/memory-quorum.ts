@@ -3,7 +3,7 @@
  * keeps the ordering guarantees of `RaftNode`: listeners receive whole batches in order, and learn of a leader change
  * only after all committed batches.
  */
-import { metadataTopicId } from '@tidelog/base';
+import { metadataTopicId, runSteps } from '@tidelog/base';
 import {
   NotLeaderError,
   type CommittedBatch,
@@ -109,7 +109,7 @@ export class MemoryQuorum {
     for (; entry.delivered < this.#committed; entry.delivered++) {
       const batch = this.#batches[entry.delivered];
       const steps = batch && entry.listener.onCommitted(batch);
-      while (steps?.next().done === false);
+      if (steps !== undefined) runSteps(steps);
     }
   }
 

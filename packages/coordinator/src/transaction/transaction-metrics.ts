@@ -36,7 +36,10 @@ export function exposeTransactions({ metrics, clock, cores, replicas, maxTimeout
   let knownAt = -Infinity;
   const producers = (): Producers => {
     const now = clock.monotonic();
-    if (known === undefined || now - knownAt > cacheMs) [known, knownAt] = [producersOf(replicas.all()), now];
+    if (known === undefined || now - knownAt > cacheMs) {
+      known = producersOf(replicas.all());
+      knownAt = now;
+    }
     return known;
   };
   const ages = (all: Iterable<Aged>): (readonly [Labels, number])[] => {

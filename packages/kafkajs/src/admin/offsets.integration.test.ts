@@ -39,7 +39,8 @@ test('deleteTopicRecords deletes nothing if a partition is missing, and reports 
 test('fetchOffsets with resolveOffsets commits the end offset for a group without offsets', async () => {
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
   const admin = kafka.admin();
-  const [topic, groupId] = ['resolved', 'resolved'];
+  const topic = 'resolved';
+  const groupId = 'resolved';
   await admin.createTopics({ topics: [{ topic }] });
   const producer = kafka.producer();
   await producer.connect();

@@ -26,7 +26,8 @@ async function start({ Kafka }: typeof ours, config: Partial<ours.ConsumerConfig
   const kafka = new Kafka({ brokers, logLevel: 0, connectionTimeout: 30_000, requestTimeout, retry });
   const times = { sessionTimeout: 600_000, rebalanceTimeout: 600_000, heartbeatInterval: 50, maxWaitTimeInMs: 20 };
   consumer = kafka.consumer({ groupId: 'g', ...times, retry, ...config });
-  const [events, values]: [string[], string[]] = [[], []];
+  const events: string[] = [];
+  const values: string[] = [];
   await consumer.connect();
   await consumer.subscribe({ topics: ['t'], fromBeginning: true });
   await consumer.run({ eachMessage: async ({ message }) => void values.push(String(message.value)) });

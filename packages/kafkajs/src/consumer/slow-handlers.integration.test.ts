@@ -31,7 +31,9 @@ async function consumerOf(topic: string, count: number, config: Partial<Consumer
 test('the consumer yields to the event loop between messages that only compute', async () => {
   const consumer = await consumerOf('busy', 20);
   const cell = new Int32Array(new SharedArrayBuffer(4));
-  let [handled, inThisIteration, most] = [0, 0, 0];
+  let handled = 0;
+  let inThisIteration = 0;
+  let most = 0;
   const eachMessage = (): Promise<void> => {
     Atomics.wait(cell, 0, 0, 5);
     if (inThisIteration++ === 0) setImmediate(() => (inThisIteration = 0));
@@ -46,7 +48,8 @@ test('the consumer yields to the event loop between messages that only compute',
 
 test('a member leaves its group while its handler is stuck', async () => {
   const consumer = await consumerOf('stuck', 1, { sessionTimeout: 300, rebalanceTimeout: 300, heartbeatInterval: 50 });
-  const [started, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const started = Promise.withResolvers<void>();
+  const released = Promise.withResolvers<void>();
   await consumer.run({ eachMessage: () => (started.resolve(), released.promise) });
   await started.promise;
   await expect.poll(async () => (await client.admin.describeGroup('stuck')).members).toEqual([]);

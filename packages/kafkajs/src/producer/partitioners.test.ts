@@ -11,7 +11,8 @@ const partitionMetadata = Array.from({ length: 13 }, (_, partitionId) => {
 });
 
 test.each(['DefaultPartitioner', 'LegacyPartitioner'] as const)('%s assigns keys as kafkajs does', (name) => {
-  const [ours, theirs] = [Partitioners[name](), kafkajs.Partitioners[name]()];
+  const ours = Partitioners[name]();
+  const theirs = kafkajs.Partitioners[name]();
   for (const key of keys) {
     const args = { topic: 'orders', partitionMetadata, message: { key, value: null } };
     expect([key, ours(args)]).toEqual([key, theirs(args)]);

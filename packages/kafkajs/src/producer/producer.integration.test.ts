@@ -194,7 +194,8 @@ test.each([false, undefined])(
 
 test('only a producer with idempotent: true needs permission to obtain a producer ID', async () => {
   const denial = servers.intercept({ api: 'InitProducerId', error: 'CLUSTER_AUTHORIZATION_FAILED' });
-  const [plain, idempotent] = [kafka.producer(), kafka.producer({ idempotent: true })];
+  const plain = kafka.producer();
+  const idempotent = kafka.producer({ idempotent: true });
   await Promise.all([plain.connect(), idempotent.connect()]);
   const record = { topic: 'denied', messages: [{ value: 'x' }] };
   const sent = await Promise.all([plain.send(record), plain.send(record)]);

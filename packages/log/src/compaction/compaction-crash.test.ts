@@ -31,13 +31,14 @@ async function filled(fileDeleteDelayMs: number): Promise<{ fixture: LogFixture;
   await fixture.world.run(fixture.store.checkpoint());
   await compactAll(fixture);
   for (let i = 0; i < 25; i++) await model.step(log);
-  while (await model.endOne(log));
+  await model.endAll(log);
   await fixture.world.run(log.flush());
   return { fixture, model };
 }
 
 async function compactAll(fixture: LogFixture): Promise<void> {
-  while (await fixture.world.run(fixture.store.cleaner.cleanFilthiest()));
+  let hasMore = true;
+  while (hasMore) hasMore = await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
 }
 
 /** Fails all disk operations from the nth on. Returns false if the compaction finished before that. */

@@ -35,11 +35,12 @@ async function run(seed: number): Promise<void> {
   const model = new CompactionModel(fixture, random, 5 + random.below(40));
   for (let round = 0; round < 4; round++) {
     for (let i = random.below(80); i >= 0; i--) await model.step(log);
-    if (round === 3) while (await model.endOne(log));
+    if (round === 3) await model.endAll(log);
     const before = await readBack(fixture, log);
     const stable = log.lastStableOffset;
     const active = log.segments().at(-1)?.baseOffset ?? 0;
-    while (await fixture.world.run(fixture.store.cleaner.cleanFilthiest()));
+    let hasMore = true;
+    while (hasMore) hasMore = await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
     const after = await readBack(fixture, log);
     expect(latestOf(after.entries), 'latest values').toEqual(model.latest());
     expect(after.end, 'log end offset').toBe(before.end);
@@ -105,13 +106,14 @@ async function runOnFullDisk(seed: number): Promise<void> {
     model.commits = true;
     log.updateHighWatermark(log.logEndOffset);
     for (let i = random.below(30); i >= 0; i--) await model.step(log);
-    if (round === 3 || random.below(2) === 0) while (await model.endOne(log));
+    if (round === 3 || random.below(2) === 0) await model.endAll(log);
     model.commits = false;
     for (let i = random.below(30); i >= 0; i--) await model.step(log);
     const { highWatermark, lastStableOffset: stable } = log;
     const before = await readBack(fixture, log);
     await world.advance(61_000);
-    while (await world.run(fixture.store.cleaner.cleanFilthiest()));
+    let hasMore = true;
+    while (hasMore) hasMore = await world.run(fixture.store.cleaner.cleanFilthiest());
     expect(log.cleanPoint ?? 0, 'clean point').toBe(stable);
     if (random.below(2) === 0) log = await (random.below(2) === 0 ? fixture.restart() : fixture.kill());
     const { entries } = await readBack(fixture, log);

@@ -14,7 +14,7 @@ async function filled(seed: number, steps: number) {
   const log = fixture.log();
   const model = new CompactionModel(fixture, new SeededRandom(seed), 80, ['none']);
   for (let i = 0; i < steps; i++) await model.step(log);
-  while (await model.endOne(log));
+  await model.endAll(log);
   log.roll();
   await fixture.world.run(log.flush());
   // The cleaner merges all segments into one.

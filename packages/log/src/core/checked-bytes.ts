@@ -30,7 +30,10 @@ export class CheckedBytes {
   add(start: number, end: number): void {
     if (start <= this.#front) this.#front = Math.max(this.#front, end);
     else if (start <= this.#to && start >= this.#from) this.#to = Math.max(this.#to, end);
-    else [this.#from, this.#to] = [start, end];
+    else {
+      this.#from = start;
+      this.#to = end;
+    }
     if (this.#from <= this.#front) this.#front = Math.max(this.#front, this.#to);
   }
 

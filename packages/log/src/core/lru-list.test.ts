@@ -11,7 +11,9 @@ const itemsOf = (length: number): Item[] =>
 
 test('LruList keeps the same order as a Set that reinserts each used item', () => {
   const random = new SeededRandom(1);
-  const [items, order, model] = [itemsOf(4), new LruList<Item>(), new Set<number>()];
+  const items = itemsOf(4);
+  const order = new LruList<Item>();
+  const model = new Set<number>();
   for (let step = 0; step < 500; step++) {
     const item = must(items[random.below(items.length)]);
     model.delete(item.id);

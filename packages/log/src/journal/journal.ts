@@ -129,7 +129,8 @@ export class Journal {
 
   #takeGroup(): SyncRequest[] {
     const group: SyncRequest[] = [];
-    let [taken, bytes] = [0, 0];
+    let taken = 0;
+    let bytes = 0;
     for (const request of this.#queue) {
       if (bytes >= maxGroupBytes || taken >= maxGroupEntries) break;
       taken++;

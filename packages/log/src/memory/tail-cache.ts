@@ -92,7 +92,8 @@ export class TailCacheBudget {
     for (const other of this.#caches) {
       if (this.bytes <= this.#max) return;
       if (other === cache) continue;
-      while (this.bytes > this.#max && other.dropFirst());
+      let hasDropped = true;
+      while (hasDropped && this.bytes > this.#max) hasDropped = other.dropFirst();
     }
   }
 

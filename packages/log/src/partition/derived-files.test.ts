@@ -38,7 +38,7 @@ async function written(config: FixtureOptions['config'] = {}): Promise<Scenario>
   const write = async (count: number): Promise<void> => {
     fixture.leaderEpoch++;
     for (let i = 0; i < count; i++) await model.step(fixture.log());
-    while (await model.endOne(fixture.log()));
+    await model.endAll(fixture.log());
   };
   await write(50);
   await write(30);
@@ -86,7 +86,8 @@ async function stop({ fixture }: Scenario, how: string): Promise<void> {
 async function start({ fixture }: Scenario): Promise<PartitionLog> {
   await fixture.openStore();
   const log = fixture.log();
-  while (await fixture.world.run(log.scrubNext()));
+  let hasMore = true;
+  while (hasMore) hasMore = await fixture.world.run(log.scrubNext());
   await fixture.world.settle();
   return log;
 }
@@ -185,7 +186,7 @@ describe.each(['clean', 'unclean'])('after a shutdown that is %s', (how) => {
     const { sizeInBytes } = fixture.log();
     for (let round = 0; round < 3; round++) {
       for (let i = 0; i < 25; i++) await model.step(fixture.log());
-      while (await model.endOne(fixture.log()));
+      await model.endAll(fixture.log());
       await fixture.world.run(fixture.store.cleaner.cleanFilthiest());
       await fixture.world.advance(1000);
     }

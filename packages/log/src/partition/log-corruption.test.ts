@@ -46,7 +46,8 @@ test('a corrupt batch length causes a read error instead of ending the log', asy
 
 test('the background checksum scan finds corruption in data that is never read', async () => {
   const { fixture, log, at } = await corruptedLog();
-  while (await fixture.world.run(log.scrubNext()));
+  let hasMore = true;
+  while (hasMore) hasMore = await fixture.world.run(log.scrubNext());
   expect(log.corruption).toMatchObject({ path, position: at });
 });
 

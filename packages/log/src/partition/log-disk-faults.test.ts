@@ -223,7 +223,9 @@ test('a log that crashed before its first sync keeps its topic ID after a flush 
 
 test('unwritten bytes are limited across all logs, and deleting a log releases its share', async () => {
   const fixture = await LogFixture.open({ store: { pendingBytesTotalMax: 100 } });
-  const [first, second, third] = [fixture.log(0), fixture.log(1), fixture.log(2)];
+  const first = fixture.log(0);
+  const second = fixture.log(1);
+  const third = fixture.log(2);
   expect(fixture.append(first, batch(['a'.repeat(100)]))).toMatchObject({ kind: 'accepted' });
   expect(fixture.append(second, batch(['b']))).toMatchObject({ error: ErrorCode.KAFKA_STORAGE_ERROR });
   await fixture.write();
@@ -235,7 +237,9 @@ test('unwritten bytes are limited across all logs, and deleting a log releases i
 
 test('the unwritten bytes of one directory do not stop another directory or the metadata log', async () => {
   const fixture = await LogFixture.open({ directories: ['/a', '/b'], store: { pendingBytesTotalMax: 100 } });
-  const [slow, healthy, neighbor] = [fixture.log(0), fixture.log(1), fixture.log(2)];
+  const slow = fixture.log(0);
+  const healthy = fixture.log(1);
+  const neighbor = fixture.log(2);
   fixture.append(slow, batch(['a'.repeat(100)]));
   expect(fixture.append(neighbor, batch(['b'])).kind).toBe('rejected');
   expect(fixture.append(neighbor, batch(['b']), { origin: 'raft' }).kind).toBe('accepted');

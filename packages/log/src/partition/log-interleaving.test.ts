@@ -191,7 +191,8 @@ const tasks: Record<string, Task> = {
   'a scrub': {
     prepare: (scenario) => scenario.restart(),
     run: async ({ log }) => {
-      while (await log.scrubNext());
+      let hasMore = true;
+      while (hasMore) hasMore = await log.scrubNext();
     },
     changes: ['an append', 'a long truncation'],
   },

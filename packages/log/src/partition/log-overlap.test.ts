@@ -133,7 +133,8 @@ test('a hung disk does not stop retention and checkpoints in another directory',
   await fill(fixture, fixture.log(0), 4);
   const log = fixture.log(1);
   const hang = new Promise<never>(() => undefined);
-  const [removeAsync, syncDirectory] = [disk.removeAsync.bind(disk), disk.syncDirectory.bind(disk)];
+  const removeAsync = disk.removeAsync.bind(disk);
+  const syncDirectory = disk.syncDirectory.bind(disk);
   disk.removeAsync = (path) => (path.startsWith('/hung') ? hang : removeAsync(path));
   const finish = async (task: Promise<void>): Promise<void> => {
     for (let i = 0; i < 10; i++) await world.advance(2000);
@@ -186,7 +187,8 @@ test('a hung disk does not stop timestamp lookups in another directory', async (
   const store = { tailBytes: 0, maxOpenFiles: 1 };
   const fixture = await LogFixture.open({ config, store, directories: ['/hung', '/healthy'] });
   const { world } = fixture;
-  const [hung, healthy] = [await fill(fixture, fixture.log(0), 1), await fill(fixture, fixture.log(1), 1)];
+  const hung = await fill(fixture, fixture.log(0), 1);
+  const healthy = await fill(fixture, fixture.log(1), 1);
   const open = world.disk.openAsync.bind(world.disk);
   world.disk.openAsync = (path, mode) => (path.startsWith('/hung') ? new Promise(() => undefined) : open(path, mode));
   for (let i = 0; i < 20; i++) void hung.offsetForTimestamp(0, { upTo: 1 });
@@ -433,7 +435,8 @@ test('a superseded truncation does not retry loading the producer state', async 
 test('a checkpoint omits the restart of a log that begins while it waits for another log', async () => {
   const fixture = await LogFixture.open();
   const { world, store } = fixture;
-  const [slow, other] = [await fill(fixture, fixture.log(0), 1), await fill(fixture, fixture.log(1), 1)];
+  const slow = await fill(fixture, fixture.log(0), 1);
+  const other = await fill(fixture, fixture.log(1), 1);
   world.withDiskLatency(100, () => slow.roll());
   const saved = store.checkpoint();
   await world.settle();
@@ -447,7 +450,8 @@ test('a checkpoint omits the restart of a log that begins while it waits for ano
 test('retention does not continue with the next log once the store is closing', async () => {
   const fixture = await LogFixture.open({ config });
   const { world, store } = fixture;
-  const [first, second] = [await fill(fixture, fixture.log(0), 1), await fill(fixture, fixture.log(1), 3)];
+  const first = await fill(fixture, fixture.log(0), 1);
+  const second = await fill(fixture, fixture.log(1), 3);
   second.incrementLogStartOffset(2, 'test');
   const resume = delayNext(first, 'runRetention');
   const retention = store.runRetention();

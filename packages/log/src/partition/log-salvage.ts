@@ -98,10 +98,17 @@ export class LogSalvage {
   /** Reads the whole log, which may be offline, and changes nothing. Rejects with DiskError or LogOfflineError. */
   async plan(): Promise<this> {
     if (this.#state.status.isOnline) await this.#state.files.settled();
-    for await (const _ of this.#pass());
+    await this.#scan();
     // The first pass has aborted these transactions before it reached their markers.
-    if (this.#committed.size > 0) for await (const _ of this.#pass());
+    if (this.#committed.size > 0) await this.#scan();
     return this;
+  }
+
+  /** Runs a pass only for its findings, and discards its batches. */
+  async #scan(): Promise<void> {
+    const pass = this.#pass();
+    let step = await pass.next();
+    while (step.done !== true) step = await pass.next();
   }
 
   /** Writes the new segments of the closed log, for `completeSalvage`. It can be repeated after a failure or crash. */
@@ -146,7 +153,9 @@ export class LogSalvage {
   async *#pass(): AsyncGenerator<Output> {
     for (const list of [this.intact, this.losses, this.abortedTransactions]) list.length = 0;
     for (const map of [this.#begun, this.#open, this.#unchanged]) map.clear();
-    [this.#next, this.#epoch, this.#isInLoss] = [this.start, 0, false];
+    this.#next = this.start;
+    this.#epoch = 0;
+    this.#isInLoss = false;
     const backup = this.#backup;
     if (backup && this.start < backup.endOffset && backup.lostObjects.every(({ to }) => to <= this.start))
       yield* this.#readBackup(backup);
@@ -166,12 +175,15 @@ export class LogSalvage {
 
   async *#readBackup(backup: LogBackup): AsyncGenerator<Output> {
     const scheduler = Scheduler.of(this.#state.context.world);
-    let [base, size] = [0, Infinity];
+    let base = 0;
+    let size = Infinity;
     for await (const batches of backup.read(this.start)) {
       for (const batch of batchesOf(batches)) {
         const { baseOffset, lastOffset, sizeInBytes } = batch.header;
-        if (size >= this.#state.config.segmentBytes || lastOffset - base > maxOffsetDelta)
-          [base, size] = [Math.min(this.#next, baseOffset), 0];
+        if (size >= this.#state.config.segmentBytes || lastOffset - base > maxOffsetDelta) {
+          base = Math.min(this.#next, baseOffset);
+          size = 0;
+        }
         size += sizeInBytes;
         this.#trackOutcome(batch);
         yield [base, this.#keep(batch)];
@@ -186,7 +198,9 @@ export class LogSalvage {
     const { context, segments } = this.#state;
     const { baseOffset, path } = segment;
     const file = await context.world.disk.openAsync(path, 'read');
-    let [base, end, isUnchanged] = [this.#next, 0, this.#next === baseOffset];
+    let base = this.#next;
+    let end = 0;
+    let isUnchanged = this.#next === baseOffset;
     try {
       if (!segments.contains(segment)) throw new LogOfflineError(`${path} was compacted or deleted; retry`, { path });
       for await (const batch of intactBatches(file, { size, baseOffset, endOffset }, Scheduler.of(context.world))) {
@@ -269,7 +283,8 @@ export async function completeSalvage(state: LogState): Promise<void> {
   const { disk, random } = context.world;
   const staging = `${path}/${salvagedName}`;
   const stray = `${directory.path}/${strayDirectoryName(identity, randomUuid(random))}`;
-  const [present, staged] = [await disk.listAsync(path), await disk.listAsync(staging)];
+  const present = await disk.listAsync(path);
+  const staged = await disk.listAsync(staging);
   const move = async (names: readonly string[], from: string, to: string): Promise<void> => {
     if (names.length === 0) return;
     await disk.makeDirectoryAsync(to);
@@ -297,10 +312,12 @@ function describesSegments(name: string): boolean {
 /** Joins the batches of each segment into writes of about `sliceBytes`. */
 async function* joined(outputs: AsyncIterable<Output>): AsyncGenerator<Output> {
   const pending: Chunks[] = [];
-  let [current, size] = [0, 0];
+  let current = 0;
+  let size = 0;
   for await (const [baseOffset, bytes] of outputs) {
     if (size > 0 && (baseOffset !== current || size >= sliceBytes)) yield [current, Chunks.join(pending.splice(0))];
-    [current, size] = [baseOffset, (pending.length > 0 ? size : 0) + bytes.byteLength];
+    current = baseOffset;
+    size = (pending.length > 0 ? size : 0) + bytes.byteLength;
     pending.push(bytes);
   }
   yield [current, Chunks.join(pending)];

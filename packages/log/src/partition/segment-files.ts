@@ -51,7 +51,8 @@ export function setSegmentsAside(
   if (segments.every(({ sizeInBytes }) => sizeInBytes === 0)) return removeSegments(state, segments, 0);
   // An empty segment moves in its turn too. If a crash left only that file, the log would start at its former end.
   const files = segments.map(({ path }) => path);
-  const [source, directory] = [state.path, state.directory.path];
+  const source = state.path;
+  const directory = state.directory.path;
   const path = `${directory}/${strayDirectoryName(state.identity, randomUuid(world.random))}`;
   state.files.commit(async () => {
     await world.disk.makeDirectoryAsync(path);

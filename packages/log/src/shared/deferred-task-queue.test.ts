@@ -10,7 +10,9 @@ test('a few deferred tasks run immediately, and a large backlog runs over severa
   const task = (n: number): DeferredTask => ({
     runDeferred: () => {
       const end = world.clock.monotonic() + 1;
-      while (world.clock.monotonic() < end);
+      while (world.clock.monotonic() < end) {
+        // Block the event loop.
+      }
       done.push(n);
     },
   });

@@ -27,7 +27,8 @@ export class Semaphore {
     steps: Generator<Step, T, undefined>,
     onCancel: (cancel: () => void) => void,
   ): Generator<Step | Promise<void>, T | undefined, undefined> {
-    const [woken, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const woken = Promise.withResolvers<void>();
+    const ended = Promise.withResolvers<void>();
     const turn = { hasCome: false };
     void this.run(() => {
       turn.hasCome = true;

@@ -104,7 +104,8 @@ export class LogMove {
       this.#copy = copy;
       state.files.watchWrites((path) => copy.onWritten(path));
       await disk.syncDirectory(this.destination.path);
-      while (!(await this.#pass(copy, onBytes)));
+      let isComplete = false;
+      while (!isComplete) isComplete = await this.#pass(copy, onBytes);
     } catch (error) {
       if (!(error instanceof MoveInterrupted) && !state.status.isClosed) throw error;
     } finally {
@@ -156,7 +157,10 @@ export class LogMove {
     if (state.offsets.recoveryPoint >= target) return;
     // Do not only wait for the flush: it does not resolve as long as new appends keep requesting syncs.
     const flushed = log.flush().then(() => true);
-    while (state.offsets.recoveryPoint < target && (await Promise.race([flushed, this.#wait()])) !== true);
+    while (state.offsets.recoveryPoint < target) {
+      const isFlushed = await Promise.race([flushed, this.#wait()]);
+      if (isFlushed === true) return;
+    }
   }
 
   /** Sleeps before a retry. `stop` ends the sleep early. */

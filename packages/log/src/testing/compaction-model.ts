@@ -65,6 +65,11 @@ export class CompactionModel {
     else await this.endOne(log);
   }
 
+  /** Commits or aborts each open transaction. */
+  async endAll(log: PartitionLog): Promise<void> {
+    while (this.#open.size > 0) await this.endOne(log);
+  }
+
   /** Commits or aborts one open transaction. Returns false if none is open. */
   async endOne(log: PartitionLog): Promise<boolean> {
     const [producerId] = this.#open.keys();

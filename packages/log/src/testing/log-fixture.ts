@@ -100,7 +100,8 @@ export class LogFixture {
   async #endProcess(): Promise<void> {
     const { world, events, warnings } = this;
     const { fault } = world.disk;
-    const [eventCount, warningCount] = [events.length, warnings.length];
+    const eventCount = events.length;
+    const warningCount = warnings.length;
     world.disk.fault = () => 'EIO';
     for (let i = 0; i < 20; i++) await world.flushMicrotasks();
     world.disk.fault = fault;

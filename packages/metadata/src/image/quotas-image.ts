@@ -20,7 +20,10 @@ export function entityOfKey(key: string): QuotaEntity[] {
 }
 
 export function sortedEntity(entity: readonly QuotaEntity[]): QuotaEntity[] {
-  return entity.toSorted((a, b) => (a.entityType < b.entityType ? -1 : a.entityType > b.entityType ? 1 : 0));
+  return entity.toSorted((a, b) => {
+    if (a.entityType < b.entityType) return -1;
+    return a.entityType > b.entityType ? 1 : 0;
+  });
 }
 
 export class ClientQuotasImage {

@@ -25,7 +25,9 @@ test('the inverted map returns the original offsets', () => {
 
 test.each([1, 2, 3])('the saved pages restore a map that was appended to, truncated and pruned (seed %i)', (seed) => {
   const random = new SeededRandom(seed);
-  const [map, saved, offsets] = [new OffsetMap(), new Map<number, string>(), new Array<number>()];
+  const map = new OffsetMap();
+  const saved = new Map<number, string>();
+  const offsets = new Array<number>();
   for (let step = 0, first = 0; step < 60; step++) {
     for (let left = random.below(400); left > 0; left--) {
       const offset = (offsets.at(-1) ?? 0) + 1 + random.below(3);

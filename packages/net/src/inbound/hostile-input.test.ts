@@ -255,7 +255,8 @@ test('the listener limits total connections, connections per IP address and the 
 
 test('an idle connection is closed, but one that waits for a response is not', async () => {
   const started = await start({ limits: { connectionsMaxIdleMs: 60 } });
-  const [idle, waiting] = [started.connect(), started.connect()];
+  const idle = started.connect();
+  const waiting = started.connect();
   idle.heartbeat('now');
   waiting.heartbeat('wait');
   await until(() => idle.closed, 'the idle connection to close');

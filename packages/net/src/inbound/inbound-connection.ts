@@ -279,7 +279,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (this.isNode) return;
     const { metrics, world, rejectionLog } = this.shared;
     metrics.errors.add(1, { request: call.apiName, error });
-    const [message, now] = [`${call.apiName} was rejected with ${error}`, world.clock.monotonic()];
+    const message = `${call.apiName} was rejected with ${error}`;
+    const now = world.clock.monotonic();
     if (now - (this.#rejectionsLoggedAt?.get(message) ?? -Infinity) < rejectionLogIntervalMs) return;
     (this.#rejectionsLoggedAt ??= new Map()).set(message, now);
     const { principal, remoteAddress } = this.#peer;

@@ -14,7 +14,9 @@ afterEach(async () => {
 /** Busy-waits for longer than the time allowed per event loop iteration. */
 function takeTime(): void {
   const end = world.clock.monotonic() + 6;
-  while (world.clock.monotonic() < end);
+  while (world.clock.monotonic() < end) {
+    // Block the event loop.
+  }
 }
 
 const brokerCount = 60;
@@ -49,7 +51,8 @@ async function serving(handlers: readonly BoundHandler[], unreadResponsesMaxByte
 
 test('other clients are served while a large response is built lazily', async () => {
   const { connect } = await serving([bind(large, undefined)]);
-  const [requester, neighbor] = [connect(), connect()];
+  const requester = connect();
+  const neighbor = connect();
   requester.send(requestFrame(Metadata, 12, { topics: [] }));
   await until(() => built.length > 0);
   expect(built.length).toBeLessThan(brokerCount);

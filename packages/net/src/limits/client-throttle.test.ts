@@ -42,7 +42,10 @@ class FakeThrottle implements ClientThrottle {
 }
 
 function work(ms: Millis): void {
-  for (const until = world.clock.monotonic() + ms; world.clock.monotonic() < until;);
+  const until = world.clock.monotonic() + ms;
+  while (world.clock.monotonic() < until) {
+    // Block the event loop.
+  }
 }
 
 /** Busy-waits for `generationId` milliseconds per step, with one step per character of `memberId`. */

@@ -8,7 +8,8 @@ const admitted = { kind: 'admitted', delayMs: 0 };
 
 test('listeners share the node-wide limits, and a rejected connection counts toward no limit', () => {
   const node = limiterOf({ maxConnections: 3, maxConnectionsPerIp: 2 });
-  const [clients, others] = [limiterOf({ maxConnections: 1 }, node), limiterOf({}, node)];
+  const clients = limiterOf({ maxConnections: 1 }, node);
+  const others = limiterOf({}, node);
   expect(clients.admit('a', 0)).toEqual(admitted);
   expect(clients.admit('a', 0)).toEqual({ kind: 'rejected', limit: 'max.connections', value: 1 });
   expect(others.admit('a', 0)).toEqual(admitted);

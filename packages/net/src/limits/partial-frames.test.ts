@@ -84,7 +84,8 @@ test.each([0, 12_000])('1000 producers that each send 1 MiB complete after %d ms
 test('a stalled frame loses its turn, and never delays a small frame', async () => {
   const { time, start } = setUp();
   start(100 * mebibyte, 40 * mebibyte);
-  const [small, large] = [start(mebibyte, 4), start(50 * mebibyte, 4)];
+  const small = start(mebibyte, 4);
+  const large = start(50 * mebibyte, 4);
   expect([small.isPaused, large.isPaused]).toEqual([false, true]);
   await time.advance(1100);
   expect(large.isPaused).toBe(false);

@@ -223,7 +223,8 @@ test('an idle connection is closed and reopened by the next request', async () =
 });
 
 test('the pool keeps one connection per peer and can close one or all of them', async () => {
-  const [one, two] = [await start(), await start()];
+  const one = await start();
+  const two = await start();
   const options = { world, clientId: 'pool', logger: silentLogger, reconnectBackoffMs: 10 };
   const connections = new Connections(options);
   toClose.push(connections);

@@ -62,7 +62,10 @@ export async function acceptLoss(
   for (const other of reports) {
     if (best === undefined || !hasLostLess(other, best)) continue;
     const plan = await send(other.brokerId, { takesOver: true });
-    if (plan.repair === 'salvage') [best, target] = [plan, plan.brokerId];
+    if (plan.repair === 'salvage') {
+      best = plan;
+      target = plan.brokerId;
+    }
   }
   const others = isForced ? [] : reports.filter(({ brokerId }) => brokerId !== target);
   const copies = others.flatMap(({ brokerId, intact }) => intact.map((range) => ({ ...range, brokerId })));

@@ -71,7 +71,8 @@ function positionsOf({ members, offsets = {} }: GroupPositions): Omit<PartitionL
 }
 
 function byPartition(a: TopicPartition, b: TopicPartition): number {
-  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
+  if (a.topic === b.topic) return a.partition - b.partition;
+  return a.topic < b.topic ? -1 : 1;
 }
 
 /** Like `readConsumerLag` for share groups, whose lag is computed by the brokers. */

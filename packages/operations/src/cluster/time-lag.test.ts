@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import { totalLag } from './time-lag.ts';
 
-const [caughtUp, lagging] = [
-  { lag: 0, lagMs: 0 },
-  { lag: 5, lagMs: 700 },
-];
+const caughtUp = { lag: 0, lagMs: 0 };
+const lagging = { lag: 5, lagMs: 700 };
 
 test('the total lag is the sum of the records and the age of the oldest', () => {
   expect(totalLag([caughtUp, lagging, { lag: 1, lagMs: 20 }])).toEqual({ lag: 6, lagMs: 700 });

@@ -16,7 +16,8 @@ const requestTimeoutMs: Millis = 3000;
 
 /** Returns the total of several partitions. It is unknown if any part is, because a partial total hides a backlog. */
 export function totalLag(partitions: readonly Lag[]): Lag {
-  let [records, oldestMs] = [0, 0];
+  let records = 0;
+  let oldestMs = 0;
   for (const { lag = NaN, lagMs = NaN } of partitions) {
     records += lag;
     oldestMs = Math.max(oldestMs, lagMs);

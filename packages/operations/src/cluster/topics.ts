@@ -54,7 +54,8 @@ export async function readTopic(
   const partitionList = topic.partitions.map((one) => {
     const { partition, leaderId, leaderEpoch, replicas, inSyncReplicas } = one;
     const key = partitionName({ topic: name, partition });
-    const [startOffset, endOffset] = [starts.get(key), ends.get(key)];
+    const startOffset = starts.get(key);
+    const endOffset = ends.get(key);
     const { sizeInBytes: remoteBytes, endOffset: remoteEndOffset } = remoteLogs.get(partition) ?? {};
     const sizes = { bytes: bytesOf(name, one, disks), remoteBytes, remoteEndOffset };
     return { partition, leaderId, leaderEpoch, replicas, inSyncReplicas, startOffset, endOffset, ...sizes };

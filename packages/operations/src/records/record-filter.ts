@@ -139,7 +139,8 @@ class SearchableRecord implements RecordText {
 
   /** Decodes JSON escape sequences. Many serializers escape non-ASCII characters, slashes or HTML characters. */
   unescaped(text: string): string {
-    let [result, end] = ['', 0];
+    let result = '';
+    let end = 0;
     for (const { 0: run, index } of text.matchAll(jsonEscapes)) {
       if (++this.#escapeRuns > maxEscapeRuns) {
         this.markPartial();

@@ -108,7 +108,8 @@ export function findZstdFramingError(bytes: Buffer): ProtocolError | undefined {
       if (at + blockHeaderBytes > bytes.length) return corrupt(codec, 'truncated frame');
       if (++blocks > maxBlocks) return unsupported(codec, `${bytes.length} bytes may have at most ${maxBlocks} blocks`);
       const block = bytes.readUIntLE(at, blockHeaderBytes);
-      const [type, size] = [(block >> 1) & 3, block >> 3];
+      const type = (block >> 1) & 3;
+      const size = block >> 3;
       if (!isFirst && size > 0) return notOneFrame();
       // The streaming decoder skips such a block, but the single-pass decoder rejects it.
       if (type === compressedBlock && size === 0) return corrupt(codec, `empty compressed block at byte ${at}`);

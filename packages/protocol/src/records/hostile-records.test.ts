@@ -56,7 +56,8 @@ function checkCompressed(plain: Buffer, codec: Codec, compressed: Buffer): Recor
     return Buffer.concat([copy.subarray(0, batchHeaderLength), compressed]);
   });
   const chunks = Chunks.of(batch);
-  const [header, options] = [must(readBatchHeader(chunks)), { requireKeys: false, maxBytes: 4 << 20 }];
+  const header = must(readBatchHeader(chunks));
+  const options = { requireKeys: false, maxBytes: 4 << 20 };
   const result = validateRecords(chunks, header, options);
   expect(runSteps(validateRecordsInSteps(chunks, header, options))).toEqual(result);
   return result;

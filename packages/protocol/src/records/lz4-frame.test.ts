@@ -41,7 +41,8 @@ test('a checksum detects a flipped bit', () => {
 
 test('rejects a frame with more than 65,536 blocks', () => {
   const frameWith = (blocks: number): Buffer => {
-    const [header, emptyBlock] = [frameOf().subarray(0, 7), Buffer.from([0, 0, 0, 0x80])];
+    const header = frameOf().subarray(0, 7);
+    const emptyBlock = Buffer.from([0, 0, 0, 0x80]);
     return Buffer.concat([header, Buffer.alloc(4 * blocks, emptyBlock), Buffer.alloc(4)]);
   };
   expect(readLz4Frame(frameWith(65_536), 0)).toHaveLength(0);

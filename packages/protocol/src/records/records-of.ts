@@ -170,7 +170,10 @@ class HeaderReader {
   }
 
   read(index: number): RecordHeader {
-    if (index < this.#nextIndex) [this.#nextIndex, this.#cursor.at] = [0, this.#start];
+    if (index < this.#nextIndex) {
+      this.#nextIndex = 0;
+      this.#cursor.at = this.#start;
+    }
     for (; this.#nextIndex < index; this.#nextIndex++) {
       this.#skipField();
       this.#skipField();

@@ -22,7 +22,8 @@ export function writeSnappyBlock(block: Buffer): Buffer {
   const writeLiterals = (from: number, end: number): void => {
     const last = end - from - 1;
     if (last < 0) return;
-    out[to++] = (last < 60 ? last : last < 256 ? 60 : 61) << 2;
+    const longLengthCode = last < 256 ? 60 : 61;
+    out[to++] = (last < 60 ? last : longLengthCode) << 2;
     if (last >= 60) out[to++] = last & 0xff;
     if (last >= 256) out[to++] = last >> 8;
     to += block.copy(out, to, from, end);
@@ -42,7 +43,9 @@ export function writeSnappyBlock(block: Buffer): Buffer {
 export function readSnappyBlock(block: Buffer, length: number): Buffer {
   const out = Buffer.allocUnsafe(length);
   let at = 0;
-  while ((block[at++] ?? 0) >= 0x80);
+  // Skip the varint with the uncompressed length.
+  while ((block[at] ?? 0) >= 0x80) at++;
+  at++;
   let to = 0;
   while (at < block.length) {
     const tag = block[at++] as number;

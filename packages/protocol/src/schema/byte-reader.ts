@@ -34,7 +34,7 @@ export class ByteReader {
     this.#bytes = pieces[0] ?? Buffer.alloc(0);
     this.#at = offset;
     this.#end = Math.min(this.#bytes.length, this.#limit);
-    while (this.#at >= this.#end && this.#nextPiece());
+    this.#skipExhaustedPieces();
   }
 
   /** The absolute position of the next byte. */
@@ -153,7 +153,7 @@ export class ByteReader {
     if (length === 0) return Chunks.empty;
     const pieces: Buffer[] = [];
     for (let left = length; left > 0;) {
-      while (this.#at >= this.#end && this.#nextPiece());
+      this.#skipExhaustedPieces();
       const n = Math.min(left, this.#end - this.#at);
       pieces.push(this.#bytes.subarray(this.#at, this.#at + n));
       this.#at += n;
@@ -167,7 +167,7 @@ export class ByteReader {
     if (length > this.remaining) throw this.tooShort(length);
     const out = Buffer.allocUnsafe(length);
     for (let done = 0; done < length;) {
-      while (this.#at >= this.#end && this.#nextPiece());
+      this.#skipExhaustedPieces();
       const n = Math.min(length - done, this.#end - this.#at);
       this.#bytes.copy(out, done, this.#at, this.#at + n);
       this.#at += n;
@@ -179,19 +179,20 @@ export class ByteReader {
   protected skip(length: number): void {
     if (length < 0 || length > this.remaining) throw this.tooShort(length);
     this.#at += length;
-    while (this.#at >= this.#end && this.#nextPiece());
+    this.#skipExhaustedPieces();
   }
 
   /** Advances to the next input buffer without changing the absolute position. Returns false if there is none. */
-  #nextPiece(): boolean {
-    const next = this.#pieces[this.#piece + 1];
-    if (next === undefined || this.position >= this.#limit) return false;
-    this.#at -= this.#bytes.length;
-    this.#base += this.#bytes.length;
-    this.#piece++;
-    this.#bytes = next;
-    this.#end = Math.min(next.length, this.#limit - this.#base);
-    return true;
+  #skipExhaustedPieces(): void {
+    while (this.#at >= this.#end) {
+      const next = this.#pieces[this.#piece + 1];
+      if (next === undefined || this.position >= this.#limit) return;
+      this.#at -= this.#bytes.length;
+      this.#base += this.#bytes.length;
+      this.#piece++;
+      this.#bytes = next;
+      this.#end = Math.min(next.length, this.#limit - this.#base);
+    }
   }
 
   protected tooShort(wanted: number): ProtocolError {

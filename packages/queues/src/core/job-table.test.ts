@@ -9,7 +9,9 @@ test('finds and orders jobs like a map and a sort, through growth, moves and reu
   for (let offset = 0; offset < 30_000; offset++) {
     const number = random.below(6000);
     const id = String(number).padEnd(number % 256, 'x');
-    const [known, list, time] = [model.get(id), random.below(2), random.below(500)];
+    const known = model.get(id);
+    const list = random.below(2);
+    const time = random.below(500);
     if (table.find(Buffer.from(id)) !== (known?.row ?? 0)) expect.unreachable(`wrong row for ${id}`);
     if (known === undefined)
       model.set(id, { row: table.insert(rangeOf(Buffer.from(id)), offset, list, time), list, time, offset });

@@ -178,7 +178,9 @@ export class JobTable {
 
   /** Returns a copy of the ID, after `prefix`. */
   idOf(row: number, prefix: Uint8Array): Buffer {
-    const [page, start, length] = [this.#idPage(row), this.#idStart(row), this.#idLength.get(row)];
+    const page = this.#idPage(row);
+    const start = this.#idStart(row);
+    const length = this.#idLength.get(row);
     const id = Buffer.allocUnsafe(prefix.length + length);
     id.set(prefix);
     for (let index = 0; index < length; index++) id[prefix.length + index] = page[start + index] as number;
@@ -296,7 +298,8 @@ export class JobTable {
     const last = --slab.cells;
     const lastPage = slab.pages[Math.floor(last / idsPerPage)] as Buffer;
     const lastStart = (last % idsPerPage) * cellBytes;
-    const [page, start] = [this.#idPage(row), this.#idStart(row)];
+    const page = this.#idPage(row);
+    const start = this.#idStart(row);
     for (let index = 0; index < cellBytes; index++) page[start + index] = lastPage[lastStart + index] as number;
     this.#idCell.set(page.readInt32LE(start + cellBytes - 4), this.#idCell.get(row));
     // Half a page of slack avoids an allocation for every job at a page boundary.

@@ -69,7 +69,7 @@ export interface ScriptedOptions {
 
 /** Returns a member that has the role in epoch 5. A follower follows node 2. A leader's epoch starts at offset 10. */
 export function memberIn(role: RoleName, options: ScriptedOptions = {}): ScriptedMember {
-  const leaderId = role === 'follower' ? 2 : role === 'resigned' ? 1 : -1;
+  const leaderId = leaderIdOf(role);
   const leaderEpoch = role === 'candidate' || role === 'leader' ? 4 : 5;
   const member = new ScriptedMember({ ...options, state: { leaderId, leaderEpoch, ...options.state } });
   if (member.role !== role) member.wait(1);
@@ -78,6 +78,11 @@ export function memberIn(role: RoleName, options: ScriptedOptions = {}): Scripte
     for (let voter = 2; member.role === round; voter++) member.receiveVote(voter);
   }
   return member;
+}
+
+function leaderIdOf(role: string): number {
+  if (role === 'follower') return 2;
+  return role === 'resigned' ? 1 : -1;
 }
 
 export class ScriptedMember {

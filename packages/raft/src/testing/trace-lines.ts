@@ -54,13 +54,12 @@ function describeResponse(response: OutboundResponse): string {
   if (response.kind === 'vote') return `vote ${response.granted ? 'granted' : 'rejected'} ${leader}${error}`;
   if (response.kind !== 'fetch') return `${response.kind} ${leader}${error}`;
   const { read, diverging, snapshotId, highWatermark } = response;
-  const data = read
-    ? ` records ${read.offset}..${read.upTo}`
-    : diverging
-      ? ` diverging ${diverging.offset}@${diverging.epoch}`
-      : snapshotId
-        ? ` snapshot ${snapshotId.offset}@${snapshotId.epoch}`
-        : '';
+  const describeData = (): string => {
+    if (read) return ` records ${read.offset}..${read.upTo}`;
+    if (diverging) return ` diverging ${diverging.offset}@${diverging.epoch}`;
+    return snapshotId ? ` snapshot ${snapshotId.offset}@${snapshotId.epoch}` : '';
+  };
+  const data = describeData();
   return `fetch hw=${highWatermark}${data}${error}`;
 }
 

@@ -8,7 +8,8 @@ import { fail, type ErrorKind } from './registry-error.ts';
 import { latest } from './registry-state.ts';
 
 /** These limits keep `JSON.parse` short. A schema is a single string in the body, so they do not restrict it. */
-const [maxBodyDepth, maxBodyValues] = [32, 10_000];
+const maxBodyDepth = 32;
+const maxBodyValues = 10_000;
 
 export const schemaTypes: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
 

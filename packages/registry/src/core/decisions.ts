@@ -247,7 +247,9 @@ export function* encodeBatch(
   writer: Writer,
 ): Steps<RegistryRecord[]> {
   const { principal, hasQuota, isDeleting } = writer;
-  let [batchBytes, growth, ownGrowth] = [0, 0, 0];
+  let batchBytes = 0;
+  let growth = 0;
+  let ownGrowth = 0;
   const records: RegistryRecord[] = [];
   for (const next of changes) {
     const previous = state.entry(encodeKey(next.key));

@@ -212,7 +212,8 @@ function versionKey({ id, version, subject }: Omit<Version, 'deleted'>): string 
 
 /** Returns the index of the first item that is not before the wanted one. */
 function sortedIndex<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBefore(items[middle] as Item)) low = middle + 1;

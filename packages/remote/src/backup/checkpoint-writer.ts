@@ -139,7 +139,8 @@ export class CheckpointWriter {
     const { world, settings, controller, ownership } = this.#context;
     const intervalMs = settings.current['remote.tail.interval.ms'];
     const startedAt = world.clock.monotonic();
-    const [epoch, generation] = [controller.activeEpoch, ownership.generation];
+    const epoch = controller.activeEpoch;
+    const generation = ownership.generation;
     if (epoch === undefined || generation === undefined) {
       this.#term = undefined;
       this.#barrier.dropAll();
@@ -216,7 +217,8 @@ export class CheckpointWriter {
         timeoutMs,
       );
     };
-    const [time, startedAt] = [Math.floor(world.clock.wall()), world.clock.monotonic()];
+    const time = Math.floor(world.clock.wall());
+    const startedAt = world.clock.monotonic();
     const startImage = controller.image;
     const round = startImage.offset;
     using _round = this.#barrier.open(round);

@@ -27,7 +27,8 @@ describe('a file: bucket', () => {
     const bucket = new FileBucket({ ...world, disk }, '/bucket');
     for (const key of ['a', 'b', 'c']) await bucket.put(key, Chunks.of(Buffer.from(key)));
     const stat = disk.statAsync.bind(disk);
-    let [inFlight, maxInFlight] = [0, 0];
+    let inFlight = 0;
+    let maxInFlight = 0;
     disk.statAsync = (path) => {
       maxInFlight = Math.max(maxInFlight, ++inFlight);
       return stat(path).finally(() => inFlight--);

@@ -174,7 +174,12 @@ export class FileBucket implements Bucket {
 
   #toBucketError(key: string, error: unknown): unknown {
     if (!(error instanceof DiskError && error.path.startsWith(this.#root))) return error;
-    const kind = error.code === 'EACCES' ? 'denied' : error.code === 'ENOTDIR' ? 'noBucket' : 'unavailable';
+    const kind = kindOfCode(error.code);
     return new BucketError(kind, key, error.message, { cause: error });
   }
+}
+
+function kindOfCode(code: string): 'denied' | 'noBucket' | 'unavailable' {
+  if (code === 'EACCES') return 'denied';
+  return code === 'ENOTDIR' ? 'noBucket' : 'unavailable';
 }

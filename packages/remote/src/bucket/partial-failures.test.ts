@@ -8,7 +8,8 @@ const hang = (): Promise<never> => new Promise(() => undefined);
 
 /** Returns a bucket whose reads hang until they time out, and whose writes succeed. */
 function setUp(requestTimeoutMs = 5000) {
-  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  const world = new TestWorld();
+  const store = new MemoryBucket();
   const bucket = new ReliableBucket(store, world, { requestTimeoutMs });
   store.intercept = ({ operation }) => (operation === 'get' ? hang() : undefined);
   const write = (): Promise<void> => world.run(bucket.put('tails/1/a', Chunks.of(Buffer.from('a'))));

@@ -65,7 +65,8 @@ test('segments are uploaded concurrently again once the link is fast', async () 
 });
 
 test('a download does not time out while an older one takes the whole link', async () => {
-  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  const world = new TestWorld();
+  const store = new MemoryBucket();
   let link = Promise.resolve(Buffer.alloc(0));
   store.get = (_key, options) =>
     (link = link.then(async (bytes) => {
@@ -79,7 +80,8 @@ test('a download does not time out while an older one takes the whole link', asy
 });
 
 test('a listing that skips delete markers for ten minutes completes', async () => {
-  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  const world = new TestWorld();
+  const store = new MemoryBucket();
   store.intercept = ({ key }) => (key === 'tails/' ? sleep(world, 600_000) : undefined);
   const listing = new ReliableBucket(store, world).list('tails/');
   await secondsOf(world, [listing]);
@@ -87,7 +89,8 @@ test('a listing that skips delete markers for ten minutes completes', async () =
 });
 
 test('a listing fails within a minute if the store responds to nothing', async () => {
-  const [world, store] = [new TestWorld(), new MemoryBucket()];
+  const world = new TestWorld();
+  const store = new MemoryBucket();
   store.intercept = () => new Promise(() => undefined);
   expect(await secondsOf(world, [new ReliableBucket(store, world).list('tails/')])).toBeLessThan(60);
 });

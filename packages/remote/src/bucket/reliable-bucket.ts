@@ -229,7 +229,8 @@ export class ReliableBucket implements Bucket {
     const { clock } = this.#world;
     const size = body instanceof Chunks ? body.byteLength : body.size;
     const attempt = async (): Promise<T> => {
-      const [factor, startedAt] = [Math.max(minFactor, this.#timeouts.factorOf(size)), clock.monotonic()];
+      const factor = Math.max(minFactor, this.#timeouts.factorOf(size));
+      const startedAt = clock.monotonic();
       try {
         const result = await this.#attempt(call, factor);
         this.#timeouts.onSucceeded(size, clock.monotonic() - startedAt);

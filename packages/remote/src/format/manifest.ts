@@ -68,7 +68,8 @@ export function manifestRange(manifest: Manifest): SegmentRange | undefined {
 }
 
 export function summarize(parts: readonly (RemoteSegment | SegmentRange)[]): SegmentRange | undefined {
-  const [first, last] = [parts[0], parts.at(-1)];
+  const first = parts[0];
+  const last = parts.at(-1);
   if (first === undefined || last === undefined) return undefined;
   return {
     baseOffset: first.baseOffset,

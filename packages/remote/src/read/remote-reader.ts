@@ -47,7 +47,8 @@ export class RemoteReader {
     const pieces: Buffer[] = [];
     let first: ChunkRef | undefined;
     let isSequential = false;
-    let [size, next] = [0, offset];
+    let size = 0;
+    let next = offset;
     for (const ref of this.#objects.chunks({ from: offset, upTo }, context)) {
       // The loop reads only one object, so only the first item can be a Miss for an index that is not in memory.
       if (ref instanceof Miss) return ref;
@@ -155,7 +156,8 @@ export class RemoteReader {
    * consumer's other partitions.
    */
   #readAhead(filter: ChunkFilter, context: ReadContext, { isSequential }: { readonly isSequential: boolean }): void {
-    let [bytes, count] = [0, 0];
+    let bytes = 0;
+    let count = 0;
     for (const ref of this.#objects.chunks(filter, context)) {
       if (!(ref instanceof Miss)) {
         if (!this.#objects.prefetch(ref, context, count < 2 ? 0.75 : 0.5)) return;

@@ -143,7 +143,8 @@ export class AvroParser {
     const fullName = qualify(written, writtenNamespace);
     if (fullName.length > maxNameLength) reject(outer, `${excerpt(fullName)} exceeds ${maxNameLength} characters`);
     const dot = fullName.lastIndexOf('.');
-    const [namespace, name] = [fullName.slice(0, Math.max(dot, 0)), fullName.slice(dot + 1)];
+    const namespace = fullName.slice(0, Math.max(dot, 0));
+    const name = fullName.slice(dot + 1);
     this.#checkName(name, outer, `name ${excerpt(fullName)}`);
     if (!fullName.split('.').every((part) => namePattern.test(part))) {
       this.#violation ??= `at ${outer.path}: invalid namespace ${excerpt(namespace)}: ${nameRule}`;
@@ -157,12 +158,11 @@ export class AvroParser {
     const scope = { namespace, path: name, depth: outer.depth };
     const aliases = aliasesOf(json, scope).map((alias) => qualify(alias, namespace));
     const names = { name, fullName, aliases };
-    const { type, json: body } =
-      kind === 'fixed'
-        ? parseFixed(json, names, scope)
-        : kind === 'enum'
-          ? this.#enum(json, names, scope)
-          : this.#record(json, names, scope);
+    const parseBody = () => {
+      if (kind === 'fixed') return parseFixed(json, names, scope);
+      return kind === 'enum' ? this.#enum(json, names, scope) : this.#record(json, names, scope);
+    };
+    const { type, json: body } = parseBody();
     this.#types.set(fullName, type);
     const head = { type: kind, name, namespace: namespace === outer.namespace ? undefined : namespace };
     const tail = { aliases: aliases.length > 0 ? aliases.map((alias) => abbreviate(alias, namespace)) : undefined };
@@ -199,7 +199,8 @@ export class AvroParser {
   }
 
   #enum(json: JsonObject, names: Name, scope: Scope): { type: NamedType; json: JsonObject } {
-    const [written, fallback] = [json['symbols'], json['default'] ?? undefined];
+    const written = json['symbols'];
+    const fallback = json['default'] ?? undefined;
     if (!Array.isArray(written)) reject(scope, `"symbols" must be an array, got ${excerpt(written)}`);
     const symbols = new Set<string>();
     for (const symbol of written as unknown[]) {

@@ -135,7 +135,8 @@ function matches(reader: AvroType, writer: AvroType): boolean {
 
 /** Converts a time or decimal to the reader's unit or scale. It fails instead of rounding. */
 function inReadersUnit(read: Read, reader: AvroType, writer: AvroType): Read {
-  const [from, to] = [logicalTypeOf(writer), logicalTypeOf(reader)];
+  const from = logicalTypeOf(writer);
+  const to = logicalTypeOf(reader);
   if (from === undefined || to === undefined || from.unit === to.unit) return read;
   return (cursor) => {
     const value = from.decode(read(cursor) as never);

@@ -170,7 +170,8 @@ class Compiler {
   }
 
   #reject(type: AvroType, value: unknown): never {
-    const [source, hasWrapper] = [this.#source, this.#hasWrapper(type)];
+    const source = this.#source;
+    const hasWrapper = this.#hasWrapper(type);
     const describe = (one: AvroType): string => {
       if (hasWrapper && one.kind !== 'null') return `{ "${branchName(one)}": ... }`;
       if (source === 'value' && jsKindOf(one) === 'date') return 'a Date';

@@ -15,7 +15,8 @@ const decode = (writer: unknown, bytes: Buffer, reader = writer): unknown =>
 const resolve = (writer: unknown, value: unknown, reader = writer) => decode(writer, encode(writer, value), reader);
 const record = (...fields: object[]) => ({ type: 'record', name: 'R', fields });
 const millis = { type: 'long', logicalType: 'timestamp-millis' } as const;
-const [max, min] = [2n ** 63n - 1n, -(2n ** 63n)];
+const max = 2n ** 63n - 1n;
+const min = -(2n ** 63n);
 
 test('the inferred types describe the values', () => {
   const schema = {
@@ -154,7 +155,8 @@ describe('schema resolution', () => {
 
   test('fails only for the records that use a symbol or branch that the reader lacks', () => {
     const colors = (...symbols: string[]) => ({ type: 'enum', name: 'Color', symbols });
-    const [writer, reader] = [['null', colors('RED', 'BLUE')], colors('RED')];
+    const writer = ['null', colors('RED', 'BLUE')];
+    const reader = colors('RED');
     expect(resolve(writer, 'RED', reader)).toBe('RED');
     expect(resolve(writer, 'BLUE', { ...reader, default: 'RED' })).toBe('RED');
     expect(() => resolve(writer, 'BLUE', reader)).toThrow("the reader's Color lacks BLUE");
@@ -318,7 +320,8 @@ describe('logical types', () => {
     [on('string', 'unknown'), 'a', 'a'],
   ])('%j holds %j, as a value and as JSON text', (schema, value, underlying) => {
     const plain = { ...schema, logicalType: undefined };
-    const [bytes, codec] = [encode(plain, underlying), avroCodec(JSON.stringify(schema), [])];
+    const bytes = encode(plain, underlying);
+    const codec = avroCodec(JSON.stringify(schema), []);
     expect([encode(schema, value), codec.encode(JSON.stringify(value))]).toEqual([bytes, bytes]);
     expect([decode(schema, bytes), JSON.parse(codec.decode(bytes)), resolve(['null', schema], value)]).toEqual([
       value,

@@ -105,7 +105,8 @@ const duration: LogicalType = {
   expected: '{ months, days, milliseconds } as unsigned 32-bit integers',
   decode: (bytes: Buffer) => Object.fromEntries(durationParts.map((name, at) => [name, bytes.readUInt32LE(4 * at)])),
   encode(value) {
-    const [given, bytes] = [Object(value) as Record<string, unknown>, Buffer.alloc(12)];
+    const given = Object(value) as Record<string, unknown>;
+    const bytes = Buffer.alloc(12);
     for (const [at, name] of durationParts.entries()) {
       const part = given[name];
       if (typeof part !== 'number' || part >>> 0 !== part) return undefined;

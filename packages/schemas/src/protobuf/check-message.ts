@@ -61,9 +61,14 @@ function checkValue(field: DescField, value: unknown, path: string): void {
     if (!types.isUint8Array(value) && !Array.isArray(value)) reject(path, 'a Uint8Array', value);
     return;
   }
-  const expected = scalar === ScalarType.STRING ? 'string' : scalar === ScalarType.BOOL ? 'boolean' : 'number';
+  const expected = primitiveTypeOf(scalar);
   const isInteger = typeof value === 'bigint' || (typeof value === 'string' && /^-?\d+$/.test(value));
   if (typeof value !== expected && !(expected === 'number' && isInteger)) reject(path, `a ${expected}`, value);
+}
+
+function primitiveTypeOf(scalar: ScalarType | undefined): string {
+  if (scalar === ScalarType.STRING) return 'string';
+  return scalar === ScalarType.BOOL ? 'boolean' : 'number';
 }
 
 function checkJson(value: unknown, path: string): void {

@@ -31,7 +31,8 @@ export function outlineOf(source: string): FileDescriptorProto {
   const enclosing: DescriptorProto[] = [];
   const entries: DescriptorProto[] = [];
   for (const [token, message, group] of text.matchAll(outlineTokens)) {
-    const [parent, name] = [enclosing.at(-1) ?? root, message ?? group];
+    const parent = enclosing.at(-1) ?? root;
+    const name = message ?? group;
     if (name !== undefined) {
       enclosing.push(create(DescriptorProtoSchema, { name }));
       parent.nestedType.push(enclosing.at(-1) as DescriptorProto);

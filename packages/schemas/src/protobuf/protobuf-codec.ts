@@ -74,8 +74,10 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
 }
 
 /** A field accepts any number as a string, which keeps a 64-bit value exact. In a `Struct`, that would be a string. */
-const withoutBigint: Convert = (value, scalar) =>
-  typeof value === 'bigint' ? (scalar === undefined ? Number(value) : String(value)) : value;
+const withoutBigint: Convert = (value, scalar) => {
+  if (typeof value !== 'bigint') return value;
+  return scalar === undefined ? Number(value) : String(value);
+};
 
 /** Returns a copy of a message's ProtoJSON in which `convert` has replaced each number, string and boolean. */
 function convertLeaves(registry: FileRegistry, root: DescMessage, json: unknown, convert: Convert): unknown {

@@ -55,7 +55,9 @@ const typeOf = (scalar: ScalarType): Type => Type[ScalarType[scalar] as keyof ty
 function fieldOf(field: DescField): Field {
   const { name, scalar, message } = field;
   const isGroup = 'delimitedEncoding' in field && field.delimitedEncoding;
-  const type = message ? (isGroup ? Type.GROUP : Type.MESSAGE) : scalar ? typeOf(scalar) : Type.ENUM;
+  const messageType = isGroup ? Type.GROUP : Type.MESSAGE;
+  const valueType = scalar ? typeOf(scalar) : Type.ENUM;
+  const type = message ? messageType : valueType;
   const value = { name, type, isRepeated: field.fieldKind === 'list', nested: message && layoutOf(message) };
   if (field.fieldKind === 'enum' && !field.enum.open)
     return { ...value, numbers: new Set(field.enum.values.map(({ number }) => number)) };
@@ -80,7 +82,8 @@ export function checkFieldTypes(own: DescMessage, registered: DescMessage): void
       const other = reader.fields.get(number);
       if (other === undefined) continue;
       if ((other.type !== type && other.type !== widerTypes.get(type)) || (isRepeated && !other.isRepeated)) {
-        const [actual, expected] = [describe(type, isRepeated), describe(other.type, other.isRepeated)];
+        const actual = describe(type, isRepeated);
+        const expected = describe(other.type, other.isRepeated);
         throw new TypeError(`Invalid type of field ${name}: the subject's schema has ${expected}, got ${actual}`);
       }
       if (nested && other.nested && !pairs.has(nested)) pairs.set(nested, other.nested);

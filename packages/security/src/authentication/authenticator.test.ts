@@ -29,7 +29,8 @@ function start() {
 
 test('a session ends when the user signs out or after eight hours', async () => {
   const { time, authenticator, signIn, isAccepted } = start();
-  const [first, second] = [signIn('User:alice'), signIn('User:alice')];
+  const first = signIn('User:alice');
+  const second = signIn('User:alice');
   authenticator.endSession(first);
   expect([await isAccepted(first), await isAccepted(second)]).toEqual([false, true]);
   time.now = 8 * 3_600_000;

@@ -95,7 +95,8 @@ async function listenerOf({ key, cert }: Identity) {
 
 test('each certificate of the chain is reported by name, with a notice that suits its lifetime', async () => {
   const { expiringAfter } = await listenerOf(await issueCertificate(authority, valid('node', 3)));
-  const [node, ca] = ['O=x,CN=node', 'O=x,CN=ca'];
+  const node = 'O=x,CN=node';
+  const ca = 'O=x,CN=ca';
   expect([1.9, 2.1, 168, 170].map(expiringAfter)).toEqual([[], [node], [node], [node, ca]]);
 });
 

@@ -194,7 +194,8 @@ test('a round that began before tiering was disabled does not commit the discard
   await cluster.produce('orders', numbers(0, 10));
   await eventually(() => cluster.node().broker?.broker.replicas.get('orders', 0)?.log?.localLogStartOffset).toBe(8);
   await cluster.backedUp();
-  const [tail, checkpoint] = [Promise.withResolvers<unknown>(), Promise.withResolvers<void>()];
+  const tail = Promise.withResolvers<unknown>();
+  const checkpoint = Promise.withResolvers<void>();
   const resumed = Promise.withResolvers<void>();
   cluster.bucket.intercept = ({ operation, key }) => {
     if (operation !== 'put' || parseKey(key)?.kind !== 'tail') return undefined;

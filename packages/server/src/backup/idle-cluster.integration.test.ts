@@ -38,7 +38,8 @@ test.for([1, 3])('the backup of %d idle nodes advances without metadata records,
 test('during an outage of the bucket, an idle node neither writes metadata nor reports progress', async () => {
   await using cluster = await BackedUpCluster.start(new MemoryBucket());
   await untilIdle(cluster);
-  const [{ offset }, failedAt] = [imageOf(cluster), clock.wall()];
+  const { offset } = imageOf(cluster);
+  const failedAt = clock.wall();
   cluster.bucket.intercept = ({ key }) => {
     throw new BucketError('denied', key, 'no access');
   };

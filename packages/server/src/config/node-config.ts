@@ -349,7 +349,8 @@ function schemaRegistryOf(reader: ConfigReader): SchemaRegistryOptions | undefin
     const expected = 'one http:// or https:// URL without credentials, such as http://registry:8081';
     throw new ConfigError(urlKey, `invalid ${urlKey}: expected ${expected}. Put credentials in ${userKey}`);
   }
-  const [user, token] = [reader.get(userKey), reader.get(tokenKey)];
+  const user = reader.get(userKey);
+  const token = reader.get(tokenKey);
   if (user) return { url, authorization: `Basic ${Buffer.from(user).toString('base64')}` };
   if (token && !/^[!-~]+$/.test(token)) {
     throw new ConfigError(tokenKey, `invalid ${tokenKey}: expected printable ASCII characters without spaces`);

@@ -163,7 +163,8 @@ test("the SCRAM salt of an unknown user cannot be used to verify a guess of the 
     const step = await node.inbound('CLIENT')?.mechanisms[0]?.begin().respond(Buffer.from('n,,n=unknown,r=abc'));
     return step?.kind === 'challenge' ? /,s=([^,]+)/.exec(step.bytes.toString())?.[1] : undefined;
   };
-  const [node, guessedRight] = [await open(secured), await open(secured)];
+  const node = await open(secured);
+  const guessedRight = await open(secured);
   expect(await saltAt(node)).toBe(await saltAt(node));
   expect(await saltAt(guessedRight)).not.toBe(await saltAt(node));
 });

@@ -21,7 +21,8 @@ export function withAudit({ world, logger, loader }: NodeParts, handlers: readon
   });
   const retries = new PerClientLog(world, logger);
   const isRepeatedCommit = (key: string): boolean => {
-    const [previous, now] = [commits.get(key), world.clock.monotonic()];
+    const previous = commits.get(key);
+    const now = world.clock.monotonic();
     const count = previous !== undefined && now - previous.at < commitPauseMs ? previous.count + 1 : 1;
     commits.set(key, { at: now, count });
     return count > maxLoggedCommits;

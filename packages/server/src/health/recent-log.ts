@@ -57,7 +57,8 @@ export class RecentLog {
     }
     if (all['err'] instanceof Error) fields['error'] = all['err'].message.slice(0, maxTextLength);
     const entry = { level, fields, message: message.slice(0, maxTextLength), at: this.#clock.monotonic() };
-    const [kind, key] = [isRejection(message) ? 'rejection' : level, logEntryKey(entry)] as const;
+    const kind = isRejection(message) ? 'rejection' : level;
+    const key = logEntryKey(entry);
     const kept = getOrCreate(this.#kinds, kind, () => new Map<string, Kept>());
     for (const [other, { at }] of kept) if (entry.at - at >= keptMs) kept.delete(other);
     const { at = entry.at, repeatedMs = 0, count = 0 } = kept.get(key) ?? {};

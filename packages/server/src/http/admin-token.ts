@@ -27,7 +27,8 @@ export function loadAdminToken({ disk, random }: World, logger: Logger, config: 
     disk.makeDirectory(dirname(path));
     disk.replaceFile(path, Buffer.from(`${token}\n`), { isPrivate: true });
     const { host, port, isSecure } = adminListener;
-    const name = ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host;
+    const urlHost = host.includes(':') ? `[${host}]` : host;
+    const name = ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : urlHost;
     // Put the token in the URL fragment, which browsers do not send, so that it does not reach a proxy's access log.
     const link = `${isSecure ? 'https' : 'http'}://${name}:${port}/#token=${token}`;
     logger.info({ path }, `generated an admin token. Sign in to the console at ${link} (logged only once)`);

@@ -25,7 +25,8 @@ import { SchemaRegistryRole } from '../roles/schema-registry.ts';
 
 const listenerName = 'schema.registry.listeners';
 /** The size of all requests in progress, and one principal's share of it. */
-const [maxBufferedBytes, maxPrincipalBytes] = [64 * 1024 * 1024, 16 * 1024 * 1024];
+const maxBufferedBytes = 64 * 1024 * 1024;
+const maxPrincipalBytes = 16 * 1024 * 1024;
 /** What a request takes besides its body. It outlives its connection, so the connection limit does not bound it. */
 const requestOverheadBytes = 8 * 1024;
 /** Excludes the types that a browser can send to another site without a CORS preflight. */

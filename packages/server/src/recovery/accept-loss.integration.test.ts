@@ -205,7 +205,8 @@ describe('with a backup', () => {
     await cluster.kafka.admin.createTopics({ orders: { config: compacted } });
     await using producer = cluster.kafka.producer({ idempotent: false });
     const rollAndClean = async (): Promise<void> => {
-      const [log, { cleaner }] = [logOf(cluster), cluster.node().store];
+      const log = logOf(cluster);
+      const { cleaner } = cluster.node().store;
       await eventually(() => (log.roll(), cluster.partition('orders')?.remote?.endOffset)).toBe(log.logEndOffset);
       await eventually(async () => (await cleaner.cleanFilthiest(), log.cleanPoint)).toBe(log.logEndOffset);
     };

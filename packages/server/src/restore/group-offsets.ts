@@ -39,7 +39,8 @@ export class GroupOffsetReader {
   async #download(backup: StoredBackup, topic: TopicImage): Promise<GroupOffsets> {
     const source = backup.image.topics.get(offsetsTopic);
     if (source === undefined) return [];
-    const [manifests, scheduler] = [new Manifests(this.#bucket), Scheduler.of(this.#world)];
+    const manifests = new Manifests(this.#bucket);
+    const scheduler = Scheduler.of(this.#world);
     const shards = new Map(entriesOf(backup, source).map((entry) => [entry, new OffsetRewind()]));
     const replay = async (shard: OffsetRewind, batches: Chunks | BucketError): Promise<void> => {
       if (batches instanceof BucketError) throw batches;

@@ -57,7 +57,8 @@ export function startConsole(
         body === undefined ? registry.browse(url, context) : registry.handle({ method: 'POST', url, body }, context)),
     idleIntervalMs: settings.current['admin.chart.idle.interval.ms'],
   };
-  const address = isWildcard ? '127.0.0.1' : host.includes(':') ? `[${host}]` : host;
+  const urlHost = host.includes(':') ? `[${host}]` : host;
+  const address = isWildcard ? '127.0.0.1' : urlHost;
   const opened = openAdmin(options, `${address}:${port}`);
   parts.onStop(async () => await (await opened)?.close());
 }

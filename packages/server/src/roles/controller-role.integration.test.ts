@@ -62,7 +62,8 @@ afterAll(async () => {
 });
 
 const controller = (id: number): Connection => must(connections[id - 1]);
-const [broker, brokerLogger] = [4, 8];
+const broker = 4;
+const brokerLogger = 8;
 
 async function registered(): Promise<number[]> {
   const request = { endpointType: 2, includeClusterAuthorizedOperations: false };

@@ -214,7 +214,9 @@ describe('one broker', () => {
 
   test('the store yields while it loads and while it encodes a large batch, and bounds its table', async () => {
     const real = createNodeWorld();
-    let [spent, steps, highest] = [0, 0, 0];
+    let spent = 0;
+    let steps = 0;
+    let highest = 0;
     const world = { ...real, clock: { wall: Date.now, monotonic: () => real.clock.monotonic() + spent } };
     const scheduler = Scheduler.of(world);
     const yieldNow = scheduler.yield.bind(scheduler);

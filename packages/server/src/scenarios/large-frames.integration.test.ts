@@ -52,7 +52,8 @@ test('byte arrays count toward socket.request.max.elements, also in the envelope
   const [host = '', port] = cluster.bootstrap.split(':');
   const options = { world: createNodeWorld(), logger: silentLogger, clientId: 'c', host, port: Number(port) };
   const upsert = async (length: number, bytes: number): Promise<void> => {
-    const [salt, connection] = [Buffer.alloc(bytes), new Connection(options)];
+    const salt = Buffer.alloc(bytes);
+    const connection = new Connection(options);
     const upsertions = Array.from({ length }, () => ({
       name: 'a',
       mechanism: 1,

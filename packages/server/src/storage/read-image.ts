@@ -3,7 +3,7 @@
  * may be uncommitted. The files are only read, so the node may be running.
  */
 import { join } from 'node:path';
-import { metadataTopic, type Disk, type Logger } from '@tidelog/base';
+import { metadataTopic, runSteps, type Disk, type Logger } from '@tidelog/base';
 import { dumpSegment, type DumpedBatch } from '@tidelog/log';
 import { MetadataLoader, unknownFeatureLevel, type MetadataImage } from '@tidelog/metadata';
 
@@ -62,5 +62,5 @@ function replay(loader: MetadataLoader, { header, records }: DumpedBatch): void 
     appendTimestamp,
     records: values.flatMap(({ offset, value }) => (value === null ? [] : { offset, value })),
   });
-  while (rest?.next().done === false);
+  if (rest !== undefined) runSteps(rest);
 }

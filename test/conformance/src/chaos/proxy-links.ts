@@ -61,7 +61,8 @@ export class ProxyLinks implements Links {
   }
 
   addressOf(nodeId: number): Required<NodeAddress> {
-    const [port, controllerPort] = [this.#port('client', nodeId), this.#port('controller', nodeId)];
+    const port = this.#port('client', nodeId);
+    const controllerPort = this.#port('controller', nodeId);
     return { nodeId, host: '127.0.0.1', port, controllerPort, httpPort: this.#port('http', nodeId) };
   }
 

@@ -64,7 +64,8 @@ for (const { name, tools, command } of groupClients) {
     const topic = `groups-${name}`;
     await createTopic(topic);
     const membership = { bootstrap, group: `group-${name}`, topic, sessionMs };
-    const [leaving, staying] = [start(command(membership)), start(command(membership))];
+    const leaving = start(command(membership));
+    const staying = start(command(membership));
     const first = await produceUntil(topic, () => leaving.values.size > 0 && staying.values.size > 0);
     const has = (value: string): boolean => staying.values.has(value) || leaving.values.has(value);
     while (!first.every(has)) await sleep(50);
@@ -87,7 +88,8 @@ test(
     const settings = ['partition.assignment.strategy=cooperative-sticky', 'heartbeat.interval.ms=500'];
     const options = settings.flatMap((setting) => ['-X', setting]);
     const command = ['kcat', '-b', bootstrap, '-u', ...options, '-G', 'group-cooperative', topic] as const;
-    const [leaving, ...staying] = [start(command), start(command), start(command)] as const;
+    const leaving = start(command);
+    const staying = [start(command), start(command)] as const;
     const owning = async (members: readonly MemberProcess[], each: number): Promise<void> => {
       while (!members.every((member) => member.owned().size === each)) await sleep(100);
     };

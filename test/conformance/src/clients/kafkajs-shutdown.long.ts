@@ -7,7 +7,9 @@ import { expect, test } from 'vitest';
 test('disconnect waits for a handler that runs for 40 seconds, and commits its offset', async () => {
   await using servers = await createCluster();
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
-  const [producer, consumer, admin] = [kafka.producer(), kafka.consumer({ groupId: 'jobs' }), kafka.admin()];
+  const producer = kafka.producer();
+  const consumer = kafka.consumer({ groupId: 'jobs' });
+  const admin = kafka.admin();
   await producer.connect();
   await producer.send({ topic: 'jobs', messages: [{ value: 'long' }] });
   await consumer.subscribe({ topic: 'jobs', fromBeginning: true });

@@ -215,7 +215,8 @@ test("the adapter for Confluent's Node serializers tells an unknown ID from an o
 });
 
 test("Confluent's Node serializers and ours agree on a top-level bytes value", tools, async () => {
-  const [value, context] = [Buffer.of(2, 65), valueOf('raw')];
+  const value = Buffer.of(2, 65);
+  const context = valueOf('raw');
   const ours = await registry.avro('bytes').serialize(value, context);
   expect(await (await nodeSerde('avro')).serialize(value, context)).toEqual(ours);
 });

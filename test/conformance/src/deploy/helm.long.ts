@@ -181,7 +181,8 @@ test.each([
 });
 
 test.for([{}, restoring])('adding brokers to %j changes no pod and no settings', requireHelm, async (values) => {
-  const [three, five] = [await render({ ...values, replicas: 3 }), await render({ ...values, replicas: 5 })];
+  const three = await render({ ...values, replicas: 3 });
+  const five = await render({ ...values, replicas: 5 });
   const find = (manifests: Manifest[], kind: string): Manifest => must(manifests.find((one) => one.kind === kind));
   expect(find(five, 'StatefulSet').spec).toEqual({ ...find(three, 'StatefulSet').spec, replicas: 5 });
   expect(find(five, 'ConfigMap').data).toMatchObject({ ...find(three, 'ConfigMap').data, brokers: '0,1,2,3,4' });
@@ -313,10 +314,8 @@ ssl.truststore.type=PEM
 ssl.truststore.location=${write('ca.crt', must(tls['ca.crt']))}
 sasl.mechanism=SCRAM-SHA-512
 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="hush";`;
-  const [internal, external] = [
-    `tidelog-3.${domain}:${pods.port('client')}`,
-    `${podAddress(0)}:${pods.port('external')}`,
-  ];
+  const internal = `tidelog-3.${domain}:${pods.port('client')}`;
+  const external = `${podAddress(0)}:${pods.port('external')}`;
   await runCli(internal, as('admin'), 'topics', 'create', 'orders', '--replication-factor', '4');
   await runCli(external, as('admin'), 'produce', 'orders', 'from outside');
   const consume = ['consume', 'orders', '--from', 'earliest', '--max-messages', '1'];

@@ -110,6 +110,7 @@ function explore({ name, minutes, command }: Explorer, round: number): void {
   for (const line of failures.slice(0, 5)) console.log(`  ${line.trim()}`);
   const replays = new Set(Array.from(output.matchAll(/npm run explore -- .*--seed .*/g), ([line]) => line));
   const models = `TIDELOG_SEED=${seed} TIDELOG_SEEDS=100 npx vitest run ${modelTests.join(' ')}`;
-  const lines = name === 'models' ? [models] : replays.size > 0 ? [...replays] : [`${program} ${args.join(' ')}`];
+  const runnerLines = replays.size > 0 ? [...replays] : [`${program} ${args.join(' ')}`];
+  const lines = name === 'models' ? [models] : runnerLines;
   findings.push(...lines.map((line) => `  ${line}   # ${log}`));
 }

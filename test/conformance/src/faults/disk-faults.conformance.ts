@@ -210,7 +210,8 @@ test('a flipped bit below the recovery point takes the partition offline and is 
   await using cluster = await startCluster({ brokers: 1 });
   const node = cluster.node(1);
   const client = new RawClient(node.port);
-  const [corrupted, healthy] = [await Topic.create(client, 'corrupted'), await Topic.create(client, 'healthy')];
+  const corrupted = await Topic.create(client, 'corrupted');
+  const healthy = await Topic.create(client, 'healthy');
   for (let i = 0; i < 50; i++) {
     await corrupted.produce(`corrupted ${i}`);
     await healthy.produce(`healthy ${i}`);

@@ -16,7 +16,8 @@ test(
   { ...requireThat(canFreeze, 'only root may freeze a file system. Run as root on Linux'), timeout: 300_000 },
   async () => {
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-hung-'));
-    const [image, data] = [join(directory, 'disk.img'), join(directory, 'node-1', 'data')];
+    const image = join(directory, 'disk.img');
+    const data = join(directory, 'node-1', 'data');
     mkdirSync(data, { recursive: true });
     execFileSync('truncate', ['-s', '2G', image]);
     execFileSync('mkfs.ext4', ['-q', image]);

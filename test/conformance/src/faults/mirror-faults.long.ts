@@ -38,11 +38,13 @@ test('a million records and the group offsets arrive exactly through 50 faults',
   onTestFailed(() => console.log(mirrors.output));
   const faults = Object.entries(faultsOf(mirrors, source, target));
   const schedule = Array.from({ length: faultCount }, (_, index) => must(faults[index % faults.length]));
-  const [transactional, producer] = [from.producer({ transactionalId: 'shop' }), from.producer({ compression: 'lz4' })];
+  const transactional = from.producer({ transactionalId: 'shop' });
+  const producer = from.producer({ compression: 'lz4' });
 
   for (let round = 0; round < faultCount; round++) {
     const [name, inject] = must(schedule.splice(random.below(schedule.length), 1)[0]);
-    const [first, half] = [round * recordsPerFault, recordsPerFault / 2];
+    const first = round * recordsPerFault;
+    const half = recordsPerFault / 2;
     const aborted = transactional.transaction(async (transaction) => {
       await transaction.send('orders', records(first, 1 + random.below(100)));
       throw new Error('declined');
@@ -163,7 +165,8 @@ async function pause(node: NodeProcess): Promise<void> {
 }
 
 async function expectExactCopy(source: ProcessCluster, target: ProcessCluster): Promise<void> {
-  const [before, after] = [await groupOffsets(source), await groupOffsets(target)];
+  const before = await groupOffsets(source);
+  const after = await groupOffsets(target);
   expect(after).toEqual(before);
   for (let partition = 0; partition < partitions; partition++) {
     const originals = await read(source, partition, 'read_committed');

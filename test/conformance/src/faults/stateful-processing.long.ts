@@ -31,7 +31,9 @@ async function sendOrders(kafka: Kafka, signal: AbortSignal): Promise<Map<string
   const totals = new Map<string, Sales>();
   await using producer = kafka.producer({ deliveryTimeoutMs: patiently.timeout });
   for (let sent = 0; !signal.aborted; sent++) {
-    const [item, quantity, timestamp] = [random.below(items), 1 + random.below(5), Date.now()];
+    const item = random.below(items);
+    const quantity = 1 + random.below(5);
+    const timestamp = Date.now();
     producer.enqueue(orders, { key: `item-${item}`, value: { quantity }, timestamp });
     const key = `item-${item} ${new Date(timestamp).toISOString().slice(0, 16)}`;
     const before = totals.get(key) ?? { orders: 0, cents: 0 };
@@ -63,7 +65,8 @@ test('the totals equal a sequential computation under kills and pauses', { timeo
 
   for (const [index, fault] of faults.entries()) {
     await expect.poll(() => countOf(totals), patiently).toBeGreaterThan(countOf(totals) + 500);
-    const [worker, node] = [must(workers[index % 2]), cluster.node(1 + (index % 3))];
+    const worker = must(workers[index % 2]);
+    const node = cluster.node(1 + (index % 3));
     if (fault === 'kill worker') worker.kill();
     else if (fault === 'kill broker') {
       await node.signal('SIGKILL');

@@ -19,7 +19,9 @@ const quorumAt = (nodes: readonly NodeProcess[]) => ({
 test('six brokers on three hosts move from a static quorum to dedicated controllers', async () => {
   const settings = documentedSettings(guide, 'Fetching from the nearest replica');
   await using cluster = await ProcessCluster.prepare({ brokers: 9, settings });
-  const [combined, added, dedicated] = [cluster.nodes.slice(0, 3), cluster.nodes.slice(3, 6), cluster.nodes.slice(6)];
+  const combined = cluster.nodes.slice(0, 3);
+  const added = cluster.nodes.slice(3, 6);
+  const dedicated = cluster.nodes.slice(6);
   const voters = combined.map((node) => `${node.nodeId}@${addressOf(node)}`).join(',');
   for (const [i, node] of cluster.nodes.entries())
     node.configure({ 'controller.quorum.voters': voters, 'broker.rack': ['one', 'two', 'three'][i % 3] });

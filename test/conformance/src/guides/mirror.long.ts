@@ -222,7 +222,8 @@ function documentedPermissions(direction: Direction) {
 
 /** Replaces the mirror's permissions on one side. */
 async function grant(side: Side, acls: readonly Omit<NewAcl, 'principal'>[]): Promise<void> {
-  const [{ admin }, principal] = [sides[side].kafka, `User:${side}`];
+  const { admin } = sides[side].kafka;
+  const principal = `User:${side}`;
   const current = () => expect.poll(() => admin.describeAcls({ principal }), { timeout: waitTimeoutMs });
   await admin.deleteAcls({ principal });
   await current().toHaveLength(0);
@@ -243,7 +244,8 @@ async function checkPermissions(direction: Direction): Promise<void> {
   for (const omitted of all) {
     await grantExcept(omitted);
     const dryRun = start(codeBlocks(page, '2. Do a dry run')[0], direction);
-    const [{ side, acl }, exitCode] = [omitted, await dryRun.exited];
+    const { side, acl } = omitted;
+    const exitCode = await dryRun.exited;
     const expected = expectedProblem(side === direction[0] ? 'source' : 'target', acl);
     expect.soft(dryRun.output).toMatch(new RegExp(expected, 'm'));
     expect.soft(exitCode, expected).toBe(1);
@@ -264,7 +266,8 @@ function expectedProblem(role: string, { resourceType, resourceName, operation }
 
 /** Returns the output of `verify` and `cutover`. */
 async function migrate(direction: Direction, heading: string): Promise<string> {
-  const [source, target] = [sides[direction[0]].kafka, sides[direction[1]].kafka];
+  const source = sides[direction[0]].kafka;
+  const target = sides[direction[1]].kafka;
   const [command] = codeBlocks(page, heading);
   const killed = start(command, direction);
   onTestFailed(() => console.log(killed.output));

@@ -23,7 +23,9 @@ export function finding(cause: string, instance = 'a'): string {
   return `tidelog_health_findings{instance="${instance}",cause="${cause}"}`;
 }
 
-const [nodeA, nodeB, nodeC] = [{ instance: 'a' }, { instance: 'b' }, { instance: 'c' }];
+const nodeA = { instance: 'a' };
+const nodeB = { instance: 'b' };
+const nodeC = { instance: 'c' };
 const collectErrors = 'tidelog_remote_backup_errors_total{instance="a",operation="collect"}';
 const rejections = 'kafka_network_requestmetrics_errors_total{instance="a",request="EndTxn",error="PRODUCER_FENCED"}';
 const group = { group: 'g', topic: 't' };

@@ -60,7 +60,8 @@ function seriesOf({ name: cluster, series }: Scenario, job = 'tidelog'): object[
 
 async function promtool(series: readonly object[], checks: object): Promise<string> {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-alerts-'));
-  const [file, suite] = [join(directory.path, 'alerts.yml'), join(directory.path, 'suite.json')];
+  const file = join(directory.path, 'alerts.yml');
+  const suite = join(directory.path, 'suite.json');
   // A range includes the sample at its start in Prometheus 2 but not in 3. With another second, both include it.
   writeFileSync(file, text.replaceAll('m]', 'm1s]'));
   const tests = [{ interval: '1m', input_series: series, ...checks }];

@@ -66,7 +66,7 @@ async function writeDeadLetter(): Promise<void> {
 
 async function read(group: string): Promise<void> {
   await using consumer = kafka.consumer({ group, topics: ['orders'], stopAtEnd: true });
-  for await (const _ of consumer);
+  await Array.fromAsync(consumer);
 }
 
 beforeAll(async () => {

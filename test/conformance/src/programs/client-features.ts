@@ -62,7 +62,9 @@ async function roundTrip(options: KafkaOptions): Promise<void> {
 async function kafkajsRoundTrip(config: KafkaConfig): Promise<void> {
   const client = new KafkaJs({ ...config, logLevel: logLevel.ERROR });
   const topic = randomUUID();
-  const [admin, producer, consumer] = [client.admin(), client.producer(), client.consumer({ groupId: topic })];
+  const admin = client.admin();
+  const producer = client.producer();
+  const consumer = client.consumer({ groupId: topic });
   await Promise.all([admin.connect(), producer.connect(), consumer.connect()]);
   await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] });
   await producer.send({ topic, compression: CompressionTypes.GZIP, messages: recordsOf(payloads) });
@@ -120,7 +122,8 @@ const scenarios: Record<string, () => Promise<void>> = {
   },
 
   async transactions() {
-    const [input, output] = [await topicWith(letters), await topicWith([])];
+    const input = await topicWith(letters);
+    const output = await topicWith([]);
     const producer = kafka.producer({ transactionalId: input });
     const aborted = producer.transaction(async (transaction) => {
       await transaction.send(output, { value: 'aborted' });

@@ -242,7 +242,8 @@ test('timestamps before 1970 are stored and served, and searches by time pass ov
     const topics = [{ name: topic, partitions: [{ partitionIndex: 1, timestamp }] }];
     return (await broker.send(ListOffsets, { replicaId: -1, topics })).topics[0]?.partitions[0]?.offset;
   };
-  const [moonLanding, maxTimestamp] = [Date.UTC(1969, 6, 20), -3];
+  const moonLanding = Date.UTC(1969, 6, 20);
+  const maxTimestamp = -3;
   await produce(moonLanding, -2);
   expect([await offsetAt(0), await offsetAt(maxTimestamp)]).toEqual([-1, -1]);
   await produce(-5, 1000);

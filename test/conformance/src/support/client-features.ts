@@ -48,7 +48,8 @@ export async function runClientFeatures(runtime: Runtime, project: string): Prom
   }
   const token = signedToken(user.username);
   const clusters: Clusters = { plaintext: plaintext.bootstrap, secured: secured.bootstrap, tls, user, token };
-  const [program, argument] = [join(project, 'client-features.mts'), join(project, 'clusters.json')];
+  const program = join(project, 'client-features.mts');
+  const argument = join(project, 'clusters.json');
   cpSync(join(import.meta.dirname, '../programs/client-features.ts'), program);
   writeFileSync(argument, JSON.stringify(clusters));
   return await runFile(runtime, program, { args: [argument], permissions: ['env', 'net', 'read'] });

@@ -25,11 +25,7 @@ export interface Run {
 export async function runProgram(run: Run): Promise<string> {
   const { program, args, stdin, input, stdout, stderr, timeoutMs = waitTimeoutMs, environment = {} } = run;
   const child = spawn(program, args, {
-    stdio: [
-      input !== undefined ? 'pipe' : stdin === undefined ? 'ignore' : openSync(stdin, 'r'),
-      'pipe',
-      stderr === undefined ? 'pipe' : openSync(stderr, 'w'),
-    ],
+    stdio: [standardInputOf(input, stdin), 'pipe', stderr === undefined ? 'pipe' : openSync(stderr, 'w')],
     env: { ...process.env, ...environment },
     cwd: run.cwd,
     timeout: timeoutMs,
@@ -48,4 +44,9 @@ export async function runProgram(run: Run): Promise<string> {
   if (code !== 0 && run.mayFail !== true)
     throw new Error(`${program} ${args.join(' ')} exited with code ${code}:\n${errors}\n${text.slice(-2000)}`);
   return text;
+}
+
+function standardInputOf(input: unknown, stdin: string | undefined): 'pipe' | 'ignore' | number {
+  if (input !== undefined) return 'pipe';
+  return stdin === undefined ? 'ignore' : openSync(stdin, 'r');
 }

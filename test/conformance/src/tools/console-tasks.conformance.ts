@@ -312,7 +312,8 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
   });
 
   test('filters dead letters by their error, and replays the previewed ones to the replay topic', async () => {
-    const [failed, replay] = ['orders.billing.failed', 'orders.billing.replay'];
+    const failed = 'orders.billing.failed';
+    const replay = 'orders.billing.replay';
     await kafka.admin.createTopics({ [failed]: { partitions: 2 }, [replay]: { partitions: 1 } });
     const letterOf = (n: number) => {
       const error = n % 2 === 0 ? 'Error: unknown item' : 'Error: database is down';

@@ -4,7 +4,8 @@ import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 test("a consumer that has closed during an outage does not overwrite its successor's offset", async () => {
   const cluster = new LinkedCluster(1);
   const { network } = cluster.sim;
-  const [isolated, connected] = [cluster.client('isolated'), cluster.client('connected')];
+  const isolated = cluster.client('isolated');
+  const connected = cluster.client('connected');
   const links = [network.link('isolated', 'n1'), network.link('n1', 'isolated')];
   // With manual assignment, the coordinator cannot fence the consumer.
   const options = { group: 'billing', topics: ['orders'], partitions: [0], commitIntervalMs: 600_000, stopAtEnd: true };

@@ -15,7 +15,8 @@ test('every kind of consumer reports a handler that keeps failing, until it succ
     };
     await kafka.admin.createTopics({ orders: { partitions: 1 } });
     const topics = ['orders'];
-    const [single, batched] = [kafka.consumer({ topics }), kafka.consumer({ topics })];
+    const single = kafka.consumer({ topics });
+    const batched = kafka.consumer({ topics });
     const shared = kafka.shareConsumer({ group: 'billing', topics });
     const queue = kafka.queue('jobs');
     const readers = [single, batched, shared, queue.work(handler)];

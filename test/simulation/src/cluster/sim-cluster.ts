@@ -183,7 +183,8 @@ export class SimCluster {
     if (owner?.dead === true && isNode && !(error instanceof Violation)) return;
     if (error instanceof Violation) this.#violation = error;
     else {
-      const where = owner === undefined ? 'the simulator' : isNode ? `node ${owner.id}` : `client ${owner.id - 100}`;
+      const processName = owner && (isNode ? `node ${owner.id}` : `client ${owner.id - 100}`);
+      const where = processName ?? 'the simulator';
       const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
       this.#violation = new Violation('uncaught error', `${where}: ${text}`);
     }

@@ -20,12 +20,14 @@ const recordsOf = (count: number, bytes: number) =>
 /** Starts a broker with the topic `t`, a client beside it, and a client at the other end of the link. */
 async function start(shape: LinkShape, partitions = 1, options: Partial<KafkaOptions> = {}) {
   const cluster = new LinkedCluster(1, overrides);
-  const [near, far] = [cluster.client('near'), cluster.client('far', options)];
+  const near = cluster.client('near');
+  const far = cluster.client('far', options);
   const { forth, back } = cluster.shape('far', 'n1', shape);
   await cluster.run(() => near.admin.createTopics({ t: { partitions } }));
   /** Runs a program that transfers `bytes` of payload. */
   const measure = async (bytes: number, program: () => Promise<unknown>) => {
-    const [startedAt, before] = [cluster.now, forth.sentBytes + back.sentBytes];
+    const startedAt = cluster.now;
+    const before = forth.sentBytes + back.sentBytes;
     await cluster.run(program);
     const ms = cluster.now - startedAt;
     const sentPerByte = (forth.sentBytes + back.sentBytes - before) / bytes;

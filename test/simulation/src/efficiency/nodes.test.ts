@@ -38,7 +38,8 @@ test.for([
   await cluster.run(() => cluster.sleep(5000));
   const { leaderId, leaderEpoch } = must(nodes[0]?.node).raft.state();
   const leader = must(nodes[leaderId - 1]);
-  const [lagging, other] = [must(nodes[leaderId % 3]), must(nodes[(leaderId + 1) % 3])];
+  const lagging = must(nodes[leaderId % 3]);
+  const other = must(nodes[(leaderId + 1) % 3]);
   const config = {
     'leader.replication.throttled.replicas': Array.from({ length: 1500 }, (_, n) => `${1e8 + n}:10000000`).join(),
   };

@@ -37,7 +37,8 @@ async function catchUp({ partitions = 6, batchBytes = 30_000, isRestart, load, b
     await write('live', 0, 1);
     if (isRestart) await new Promise<void>((resolve) => follower.stop(30_000, resolve));
     for (let n = 0; n * batchBytes < backlogMs * bytesPerMs; n++) await write('old', n % partitions, batchBytes);
-    const [startedAt, sentBefore] = [cluster.now, link.sentBytes];
+    const startedAt = cluster.now;
+    const sentBefore = link.sentBytes;
     if (isRestart) follower.start();
     // A partition that is added during a transfer makes the follower send a second Fetch.
     else for (const partition of all) await admin.alterPartitionReassignments({ old: { [partition]: [1, 2, 3] } });

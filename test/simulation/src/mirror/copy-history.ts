@@ -33,7 +33,8 @@ export async function readRecords(kafka: Kafka, topics: readonly string[]): Prom
   await kafka.cluster.connect({ topics });
   await using consumer = kafka.consumer({ topics, stopAtEnd: true, isolation: 'read_uncommitted' });
   return await Array.fromAsync(consumer, ({ topic, partition, offset, key, value, timestamp, headers }) => {
-    const [id, site] = [String(headers.get('id')), headers.get('site')?.toString()];
+    const id = String(headers.get('id'));
+    const site = headers.get('site')?.toString();
     return { topic, partition, offset, id, site, key: String(key), value: value?.toString() ?? null, timestamp };
   });
 }

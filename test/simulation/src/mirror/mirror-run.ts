@@ -30,7 +30,8 @@ export class MirrorRun {
     const { source, target, history, scenario, random } = setup;
     this.#setup = setup;
     this.#operator = new ClientProcess(target, 'operator', random.fork());
-    [this.#source, this.#target] = [this.#operator.connect(source), this.#operator.connect(target)];
+    this.#source = this.#operator.connect(source);
+    this.#target = this.#operator.connect(target);
     this.workload = new SourceWorkload(this.#source, history, scenario, random.fork());
     this.#nemesis = new MirrorNemesis(setup, injected);
     this.#host = new MirrorHost(setup, (process, event) => this.#nemesis.onSent(this.#host, process, event));

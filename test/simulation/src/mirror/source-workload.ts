@@ -169,7 +169,8 @@ export class SourceWorkload {
   async #addPartitions(topic: string, count: number): Promise<void> {
     const { admin, cluster } = this.#kafka;
     const first = this.#partitions.filter((one) => one.topic === topic).length;
-    const [partitions, config] = [first + count, topic === compactedTopic ? compaction : {}];
+    const partitions = first + count;
+    const config = topic === compactedTopic ? compaction : {};
     try {
       if (first === 0) await admin.createTopics({ [topic]: { partitions, config } });
       else await admin.createPartitions({ [topic]: partitions });

@@ -24,7 +24,8 @@ function onLostIndex(index: 'txnIndex' | 'timeIndex', mutate: (segment: Segment)
       const segment = original.apply(this, args);
       if (segment.sizeInBytes === 0) return segment;
       const { disk } = this.context.world;
-      const [summary, lost] = [segment.pathOf('.summary'), segment.pathOf(`.${index.toLowerCase()}`)];
+      const summary = segment.pathOf('.summary');
+      const lost = segment.pathOf(`.${index.toLowerCase()}`);
       const isMissing = disk.stat(summary) !== undefined && disk.stat(lost) === undefined;
       if (isMissing && !disk.readFile(summary).includes(`"${index}":{"size":0,`)) mutate(segment);
       return segment;

@@ -147,7 +147,8 @@ function compare(name: string, [first, ...others]: View): void {
   const [firstNode, expected] = must(first);
   for (const [node, reported] of others) {
     for (const thing of new Set([...expected.keys(), ...reported.keys()])) {
-      const [a = 'missing', b = 'missing'] = [expected.get(thing), reported.get(thing)];
+      const a = expected.get(thing) ?? 'missing';
+      const b = reported.get(thing) ?? 'missing';
       if (a === b) continue;
       throw new Violation('replicas differ', `${name}: ${thing} is ${a} on node ${firstNode} and ${b} on node ${node}`);
     }

@@ -92,7 +92,8 @@ test('a replaced broker deletes its old logs, except one that has missed an uncl
   const cluster = new LinkedCluster(5, { 'replace.lost.replicas.after.ms': '3000', 'min.insync.replicas': '1' });
   const { sim } = cluster;
   const kafka = cluster.client('client');
-  const [fourth, fifth] = [must(sim.nodes[3]), must(sim.nodes[4])];
+  const fourth = must(sim.nodes[3]);
+  const fifth = must(sim.nodes[4]);
   const stop = (node: SimNode) => cluster.run(() => new Promise<void>((done) => node.stop(30_000, done)));
   const topicsOn = (id: number): string[] => {
     const topics = [...(sim.nodes[0]?.node?.broker?.broker.replicas.image.topics ?? [])];

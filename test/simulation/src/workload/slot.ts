@@ -102,7 +102,8 @@ export class Slot {
 
   describe(): string {
     const application = this.#application;
-    const state = application === undefined ? 'down' : application.isPaused ? 'paused' : 'running';
+    const liveState = application?.isPaused === true ? 'paused' : 'running';
+    const state = application === undefined ? 'down' : liveState;
     const read = application?.member?.lag().map(({ topic, partition, lag }) => ` ${topic}-${partition} (lag ${lag})`);
     return `${this.name}.${this.#incarnations} ${this.#isDone ? 'done' : state}${read?.join('') ?? ''}`;
   }

@@ -25,7 +25,8 @@ class Received {
 async function network() {
   const scheduler = new Scheduler();
   const fabric = new SimNetwork(scheduler, new SeededRandom(3));
-  const [clientOwner, serverOwner] = [createOwner(1), createOwner(2)];
+  const clientOwner = createOwner(1);
+  const serverOwner = createOwner(2);
   const accepted: { readonly socket: Socket; readonly received: Received }[] = [];
   const pass = (ms: number): Promise<void> => scheduler.run({ deadline: scheduler.now + ms });
   const listening = fabric.networkOf('b', serverOwner).listen({ host: 'b', port: 9 }, (socket) => {
@@ -113,7 +114,8 @@ test('a fragmenting link splits large writes and merges small ones', async () =>
 
 test('a filter stalls only the connections whose packets it matches, until the link heals', async () => {
   const { fabric, pass, dial } = await network();
-  const [dropped, passing] = [await dial(), await dial()];
+  const dropped = await dial();
+  const passing = await dial();
   const link = fabric.link('b', 'a');
   link.drop(({ port, direction, apiKey }) => port === 9 && direction === 'response' && apiKey === 1);
   dropped.socket.write([Buffer.of(0, 0, 0, 2), Buffer.of(0, 1)]);

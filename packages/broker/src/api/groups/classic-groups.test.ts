@@ -7,7 +7,8 @@ import { StandaloneBroker } from '../../testing/standalone-broker.ts';
 test('JoinGroup and SyncGroup stop waiting for other members when their connection closes', async () => {
   const broker = await StandaloneBroker.start();
   onTestFinished(() => broker.stop());
-  const [groupId, topicId] = ['g', 'OOOOOOOOOOOOOOOOOOOOOA'];
+  const groupId = 'g';
+  const topicId = 'OOOOOOOOOOOOOOOOOOOOOA';
   const partition = newPartition({ topicId, partitionId: 0, replicas: [1] });
   broker.commit({ type: 'topic', name: '__consumer_offsets', topicId }, partition);
   const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];

@@ -32,7 +32,8 @@ export const listTransactions = handler(
     const { transactions: all, error } = await transactions.list();
     if (error !== ErrorCode.NONE) return rejected(error);
     const wall = world.clock.wall();
-    const [states, producerIds] = [new Set(stateFilters), new Set(producerIdFilters)];
+    const states = new Set(stateFilters);
+    const producerIds = new Set(producerIdFilters);
     const candidates = all.filter(({ transactionalId, transaction }) => {
       const { status, producerId, startedAt } = transaction;
       return (

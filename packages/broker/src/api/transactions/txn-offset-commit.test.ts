@@ -142,7 +142,8 @@ test('a member with a stale epoch can commit a partition that it already owned i
 });
 
 test('a commit with the ID of a deleted topic does not apply to the recreated topic (KIP-1319)', async () => {
-  const [name, topicId] = ['kept', 'NNNNNNNNNNNNNNNNNNNNNQ'] as const;
+  const name = 'kept';
+  const topicId = 'NNNNNNNNNNNNNNNNNNNNNQ';
   standalone.commit({ type: 'removeTopic', topicId: topicIds[name] });
   standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   const noMember = { memberId: '', generationIdOrMemberEpoch: -1 };

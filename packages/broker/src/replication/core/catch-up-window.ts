@@ -30,7 +30,10 @@ export class CatchUpWindow {
 
   /** Returns the window for a request. After a pause it starts small again, as TCP's does. */
   bytesAt(now: Millis): number {
-    if (now - this.#measuredAt > periodMs) [this.#bytes, this.#roundTripMs] = [minBytes, Infinity];
+    if (now - this.#measuredAt > periodMs) {
+      this.#bytes = minBytes;
+      this.#roundTripMs = Infinity;
+    }
     return this.#bytes;
   }
 
@@ -60,7 +63,8 @@ export class CatchUpWindow {
   /** The link idles for a round trip per fetch. A follower whose lag grows needs that capacity, so it fetches more. */
   #checkLag(now: Millis): void {
     const offsets = this.#readLag();
-    const factor = this.#lag.offsets === 0 ? 0 : offsets > this.#lag.offsets ? 2 : 0.95;
+    const laggingFactor = offsets > this.#lag.offsets ? 2 : 0.95;
+    const factor = this.#lag.offsets === 0 ? 0 : laggingFactor;
     this.#extraMs = Math.max(minExtraMs, Math.min(maxFetchMs, this.#extraMs * factor));
     this.#lag = { offsets, checkedAt: now };
   }

@@ -27,6 +27,7 @@ test.each([
   ['the same size', value.replaceAll(',', ';')],
   ['fewer bytes than the follower has', 'short'],
 ])('a follower starts over if compaction replaces the batch with one of %s', (_, replacement) => {
-  const [before, after] = [batchOf([value]), batchOf([replacement])];
+  const before = batchOf([value]);
+  const after = batchOf([replacement]);
   expect(transfer(100, (fetch) => (fetch < 2 ? before : after))).toEqual([`0:${replacement}`]);
 });

@@ -39,15 +39,20 @@ export function scopeName(scope: Scope): string {
 }
 
 export function planCopy(source: Contents, target: Target): CopyPlan {
-  const [sourceByName, targetByName] = [byName(source.versions), byName(target.versions)];
-  const [imports, deletions, settings]: [Step[], Step[], Step[]] = [[], [], []];
-  const [conflicts, warnings]: [string[], string[]] = [[], []];
+  const sourceByName = byName(source.versions);
+  const targetByName = byName(target.versions);
+  const imports: Step[] = [];
+  const deletions: Step[] = [];
+  const settings: Step[] = [];
+  const conflicts: string[] = [];
+  const warnings: string[] = [];
   const remaining = [...source.versions, ...target.versions.filter((one) => !sourceByName.has(nameOf(one)))];
   const referenced = byName(remaining.flatMap(({ deleted, references }) => (deleted ? [] : (references ?? []))));
   for (const version of inDependencyOrder(sourceByName)) {
     const { subject, id, deleted, references = [] } = version;
     const name = nameOf(version);
-    const [existing, known] = [targetByName.get(name), target.schemas.get(id)];
+    const existing = targetByName.get(name);
+    const known = target.schemas.get(id);
     // The target's version of an excluded subject does not count, because it may be another schema.
     const missing = references.map(nameOf).filter((one) => !sourceByName.has(one));
     const isDeleting = deleted && existing?.deleted !== true;
@@ -108,7 +113,8 @@ function byName<T extends Omit<SchemaReference, 'name'>>(versions: readonly T[])
 
 /** Returns the versions with each one after those that it refers to. */
 function inDependencyOrder(versions: ReadonlyMap<string, Version>): Version[] {
-  const [unvisited, ordered] = [new Map(versions), [] as Version[]];
+  const unvisited = new Map(versions);
+  const ordered = [] as Version[];
   const visit = (name: string): void => {
     const version = unvisited.get(name);
     if (version === undefined) return;

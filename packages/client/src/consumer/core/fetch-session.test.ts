@@ -32,7 +32,9 @@ class SessionHarness {
 
 test('an incremental fetch lists only added, changed and removed partitions', () => {
   const harness = new SessionHarness();
-  const [zero, one, two] = [read(0), read(1), read(2)];
+  const zero = read(0);
+  const one = read(1);
+  const two = read(2);
   expect(harness.send([zero, one])).toBe('0/0 0@0 1@0');
   harness.response(7);
   expect(harness.send([zero, one])).toBe('7/1');
@@ -89,7 +91,8 @@ test.each([
 
 test('sends a full fetch when a partition is reassigned or its topic is recreated', () => {
   const harness = new SessionHarness();
-  const [zero, one] = [read(0), read(1)];
+  const zero = read(0);
+  const one = read(1);
   harness.send([zero, one]);
   harness.response(7);
   const again = read(0);
@@ -104,7 +107,8 @@ test('sends a full fetch when a partition is reassigned or its topic is recreate
 
 test('isAt is true only while the position matches the last requested offset', () => {
   const { session } = new SessionHarness();
-  const [zero, one] = [read(0), read(1)];
+  const zero = read(0);
+  const one = read(1);
   session.set(zero);
   session.next();
   expect([zero, one].map((each) => session.isAt(each))).toEqual([true, false]);

@@ -9,7 +9,9 @@ function deliver(progress: Progress, from: number, end: number): OffsetRange {
 
 test('the committable offset stops at the first unprocessed record, in any completion order', () => {
   const progress = new Progress(10);
-  const [first, second, third] = [deliver(progress, 10, 12), deliver(progress, 12, 15), deliver(progress, 15, 16)];
+  const first = deliver(progress, 10, 12);
+  const second = deliver(progress, 12, 15);
+  const third = deliver(progress, 15, 16);
   const committable: number[] = [];
   const then = (act: () => void): void => {
     act();
@@ -27,7 +29,8 @@ test('the committable offset stops at the first unprocessed record, in any compl
 
 test('an abandoned range of records blocks later commits and cannot be marked as processed', () => {
   const progress = new Progress(0);
-  const [first, second] = [deliver(progress, 0, 5), deliver(progress, 5, 6)];
+  const first = deliver(progress, 0, 5);
+  const second = deliver(progress, 5, 6);
   progress.markProcessed(first, 2);
   progress.release(first);
   progress.markProcessed(first);

@@ -30,7 +30,8 @@ test('the retry backoff applies only while the leader is unchanged', () => {
 
 test('the parts of a split batch are retried in order, even if their requests fail in another order', () => {
   const queue = new PartitionQueue('t', 0);
-  const [batch, parts] = [new Batch(0), [new Batch(1), new Batch(2)]];
+  const batch = new Batch(0);
+  const parts = [new Batch(1), new Batch(2)];
   queue.add(batch);
   queue.split(batch, parts);
   for (const part of parts.map(() => queue.send(1, undefined)).toReversed()) queue.failed(part, 'same', 0);
@@ -42,7 +43,8 @@ test.each(['in flight', 'retried'])('no batch follows an overtaken batch that is
   for (let count = 0; count < 5; count++) queue.add(new Batch(0));
   const send = (): Batch => queue.send(1, { producerId: 7, epoch: 0 });
   queue.settled(send(), { delivered: true });
-  const [earlier, later] = [send(), send()];
+  const earlier = send();
+  const later = send();
   if (state === 'retried') queue.failed(earlier, 'same', 0);
   queue.settled(later, { delivered: true });
   if (state === 'retried') send();

@@ -84,7 +84,8 @@ export function splitBatch(batch: Batch, maxParts = 2): Batch[] {
   const starts = new Set(groupStarts);
   const parts = Array.from({ length }, () => new Batch(createdAt, codec, Math.ceil((1.1 * byteLength) / length)));
   const receipts = new Map(batch.receipts.map(({ index, receipt }) => [index, receipt]));
-  let [index, partIndex] = [0, 0];
+  let index = 0;
+  let partIndex = 0;
   for (const { key, value, headers, timestamp } of recordsOf(Chunks.of(batch.toBytes(false)))) {
     if (index === ends[partIndex]) partIndex++;
     const part = must(parts[partIndex]);

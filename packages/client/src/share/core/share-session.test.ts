@@ -10,7 +10,10 @@ import { ShareSession, type SessionEffect, type ShareRequest, type ShareResponse
 
 const topicId = 'topic-id' as Uuid;
 const quota = { maxRecords: 10, mayWait: true };
-const [gap, accept, release, renew] = [0, 1, 2, 4];
+const gap = 0;
+const accept = 1;
+const release = 2;
+const renew = 4;
 
 const batchOf = (...offsets: number[]): Buffer =>
   buildBatch({

@@ -14,15 +14,15 @@ export function Quorum({ quorum }: { quorum: QuorumView }): JSX.Element {
   const present = voters.filter((member) => toneOf(member, now) !== 'bad').length;
   const spare = present - Math.floor(voters.length / 2) - 1;
   const sorted = [...members].sort((a, b) => rankOf(a) - rankOf(b) || (a.lag ?? 0) - (b.lag ?? 0));
+  const riskText =
+    voters.length === 1
+      ? 'It is the only controller, so metadata changes stop if it fails.'
+      : 'If one more controller fails, the quorum loses its majority.';
   return (
     <>
       <p class="verdict">
         {leaderId < 0 ? 'The quorum has no leader. ' : `Node ${leaderId} is the active controller. `}
-        {spare > 0
-          ? `The quorum tolerates ${spareText(spare, present === voters.length)}.`
-          : voters.length === 1
-            ? 'It is the only controller, so metadata changes stop if it fails.'
-            : 'If one more controller fails, the quorum loses its majority.'}
+        {spare > 0 ? `The quorum tolerates ${spareText(spare, present === voters.length)}.` : riskText}
       </p>
       <ol class="nodes">
         {sorted.map((member) => (

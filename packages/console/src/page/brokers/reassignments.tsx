@@ -116,7 +116,9 @@ function Row({ reassignment }: { reassignment: ReassignmentView }): JSX.Element 
 
 function NewReassignment(): JSX.Element {
   const change = (field: Fields): Change | undefined => {
-    const [topic, partition, replicas] = [field('topic'), field('partition'), field('replicas').match(/\d+/g)];
+    const topic = field('topic');
+    const partition = field('partition');
+    const replicas = field('replicas').match(/\d+/g);
     if (topic === '' || partition === '' || replicas === null) return undefined;
     const body = { topic, partition: Number(partition), replicas: replicas.map(Number) };
     return { path: '/reassignments', method: 'POST', body };

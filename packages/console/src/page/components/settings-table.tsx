@@ -98,6 +98,7 @@ const origins = {
 function Setting({ setting, path, option, isOpen, toggle }: SettingProps): JSX.Element {
   const { name, value, source, documentation, isSensitive } = setting;
   const meaning = isSensitive ? undefined : settingText(name, value);
+  const valueText = value === '' ? 'empty' : (value ?? 'not set');
   return (
     <li class={source === 'here' ? 'own' : ''}>
       <button type="button" class="row" aria-expanded={isOpen} onClick={toggle}>
@@ -111,7 +112,7 @@ function Setting({ setting, path, option, isOpen, toggle }: SettingProps): JSX.E
           ))}
         </span>
         <span class="value">
-          <span class="mono">{isSensitive ? 'hidden' : value === '' ? 'empty' : (value ?? 'not set')}</span>
+          <span class="mono">{isSensitive ? 'hidden' : valueText}</span>
           {meaning !== undefined && <small> {meaning}</small>}
         </span>
         <span class="quiet origin">{origins[source]}</span>

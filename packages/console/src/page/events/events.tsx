@@ -25,8 +25,10 @@ const kinds: Readonly<Record<ClusterEvent['kind'], string>> = {
 
 export function Events({ route }: { route: Route }): JSX.Element {
   const { query } = route;
-  const [from, to] = [query.get('from') ?? '', query.get('to') ?? ''];
-  const [kind, text] = [query.get('kind') ?? '', query.get('text') ?? ''];
+  const from = query.get('from') ?? '';
+  const to = query.get('to') ?? '';
+  const kind = query.get('kind') ?? '';
+  const text = query.get('text') ?? '';
   const choice = { from: timeOf(from), to: timeOf(to), kind, text };
   const given = Object.entries(choice).filter((pair): pair is [string, string] => (pair[1] ?? '') !== '');
   const path = `/events?${new URLSearchParams(given).toString()}`;

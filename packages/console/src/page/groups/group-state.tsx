@@ -25,5 +25,6 @@ export function GroupState({ group }: { group: Pick<GroupSummary, 'groupId' | 's
   if (found !== undefined) return <State tone={toneOf(found)}>{`${state}, ${problems[found.cause]}`}</State>;
   if (state === 'Empty' || state === 'Dead') return <State tone="quiet">{state}</State>;
   const isKnown = findings !== undefined && lag !== undefined;
-  return <State tone={state === 'Stable' ? (isKnown ? 'good' : 'quiet') : 'warn'}>{state}</State>;
+  const stableTone = isKnown ? 'good' : 'quiet';
+  return <State tone={state === 'Stable' ? stableTone : 'warn'}>{state}</State>;
 }

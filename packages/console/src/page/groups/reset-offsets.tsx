@@ -110,7 +110,7 @@ function ResetFields({ group, input: { to, at, topic }, onChange }: ResetFieldsP
       </label>
       {field !== undefined && (
         <label class="field">
-          {to === 'shift' ? 'Records (negative to go back)' : to === 'time' ? 'Time' : 'Offset'}
+          {fieldLabel(to)}
           <input
             type={field}
             {...(to === 'time' && { step: 1 })}
@@ -122,6 +122,11 @@ function ResetFields({ group, input: { to, at, topic }, onChange }: ResetFieldsP
       )}
     </>
   );
+}
+
+function fieldLabel(to: string): string {
+  if (to === 'shift') return 'Records (negative to go back)';
+  return to === 'time' ? 'Time' : 'Offset';
 }
 
 interface ResetResultProps {

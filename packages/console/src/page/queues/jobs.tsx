@@ -162,7 +162,7 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
   const { id, name, state, error, stack, attempt, interruptions, priority, createdAt, value, durationMs, returnValue } =
     job;
   const time = job.dueAt ?? job.finishedAt ?? createdAt;
-  const event = state === 'completed' ? 'Completed' : state === 'dead' ? 'Failed' : 'Due';
+  const event = eventOf(state);
   return (
     <li>
       <div>
@@ -198,6 +198,11 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
       )}
     </li>
   );
+}
+
+function eventOf(state: string): string {
+  if (state === 'completed') return 'Completed';
+  return state === 'dead' ? 'Failed' : 'Due';
 }
 
 function JobContent({ job: { value, headers = [] } }: { job: JobView }): JSX.Element {

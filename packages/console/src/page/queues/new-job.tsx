@@ -28,7 +28,10 @@ export function NewJob({ queue }: { queue: string }): JSX.Element {
 
 export function NewSchedule({ queue }: { queue: string }): JSX.Element {
   const change = (field: Fields): Change | undefined => {
-    const [id, cron, timeZone, everyMs] = [field('id'), field('cron'), field('timeZone'), field('everyMs')];
+    const id = field('id');
+    const cron = field('cron');
+    const timeZone = field('timeZone');
+    const everyMs = field('everyMs');
     if (id === '' || cron + everyMs === '') return undefined;
     const options = { ...(cron === '' ? { everyMs: Number(everyMs) } : { cron, timeZone }), ...jobOf(field) };
     return changeOf(queue, 'schedule', { id, ...options }, ['schedule', shellWord(id), ...flagsOf(options)]);

@@ -73,7 +73,8 @@ function Part({ of, payload }: { of: RecordPart; payload: Payload }): JSX.Elemen
   });
   const { decoded, decodeError, size } = payload;
   const name = of.part === 'key' ? 'Key' : 'Value';
-  const [tree, text] = [jsonTree(payload), textOf(payload)];
+  const tree = jsonTree(payload);
+  const text = textOf(payload);
   const isPossible = { json: tree !== undefined, text: text !== undefined, hex: true };
   const isPartial = decoded === undefined || form === 'hex' ? isTruncated(payload) : decoded.isTruncated === true;
   const shown = (): string => (form === 'hex' ? hexText(payload) : (text ?? ''));

@@ -88,9 +88,11 @@ function RecordRow({ topic, record, isOpen, toggle }: RecordRowProps): JSX.Eleme
 
 /** Moves the focus to the previous or next row on the up and down arrow keys. */
 function walk(event: KeyboardEvent): void {
-  const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
+  const step = arrowSteps[event.key] ?? 0;
   if (step === 0 || !(event.target instanceof HTMLButtonElement) || !event.target.matches('.plain')) return;
   const buttons = [...(event.currentTarget as HTMLElement).querySelectorAll<HTMLButtonElement>('button.plain')];
   buttons[buttons.indexOf(event.target) + step]?.focus();
   event.preventDefault();
 }
+
+const arrowSteps: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };

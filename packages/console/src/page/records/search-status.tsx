@@ -11,7 +11,8 @@ export function SearchProgress({ search }: { search: RecordSearch }): JSX.Elemen
   const scanned = Math.max(0, total - remaining);
   const found = `${countText(records.length)} ${records.length === 1 ? 'match' : 'matches'} on this page.`;
   const extent = total === 0 ? '' : ` Scanned ${countText(scanned)} of ${countOf(total, 'offset')}.`;
-  const ending = isComplete === true ? ' Searched to the end of the topic.' : remaining === 0 ? '' : extent;
+  const remainder = remaining === 0 ? '' : extent;
+  const ending = isComplete === true ? ' Searched to the end of the topic.' : remainder;
   const texts = {
     running: `Searching. ${found}${extent}`,
     stopped: `Stopped. ${found}${extent}`,

@@ -24,7 +24,8 @@ export function Schemas({ route }: { route: Route }): JSX.Element {
     );
   }
   if (name !== undefined) return <Subject key={name} route={route} name={name} />;
-  const [id, search] = [route.query.get('id'), route.query.get('search') ?? ''];
+  const id = route.query.get('id');
+  const search = route.query.get('search') ?? '';
   return (
     <>
       <header class="bar">

@@ -99,9 +99,10 @@ function Difference({ view, base }: { view: SubjectView; base: string }): JSX.El
             <div class="quiet">{`--- version ${version}\n+++ version ${view.version}`}</div>
             {patch.hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => [
               <div class="quiet">{`@@ -${oldStart},${oldLines} +${newStart},${newLines} @@`}</div>,
-              ...lines.map((line) =>
-                line[0] === '+' ? <ins>{line}</ins> : line[0] === '-' ? <del>{line}</del> : <div>{line}</div>,
-              ),
+              ...lines.map((line) => {
+                if (line[0] === '+') return <ins>{line}</ins>;
+                return line[0] === '-' ? <del>{line}</del> : <div>{line}</div>;
+              }),
             ])}
           </pre>
         );

@@ -10,12 +10,7 @@ const tabs = { acls: 'ACLs', users: 'Users', quotas: 'Quotas' } as const;
 
 export function Security({ route }: { route: Route }): JSX.Element {
   const tab = route.parts[1] ?? 'acls';
-  const [action, list] =
-    tab === 'users'
-      ? [<SetPassword />, <Users route={route} />]
-      : tab === 'quotas'
-        ? [<EditQuota />, <Quotas route={route} />]
-        : [<NewAcl />, <Acls route={route} />];
+  const [action, list] = contentOf(tab, route);
   return (
     <>
       <header class="bar spread">
@@ -26,4 +21,9 @@ export function Security({ route }: { route: Route }): JSX.Element {
       {list}
     </>
   );
+}
+
+function contentOf(tab: string, route: Route): [action: JSX.Element, list: JSX.Element] {
+  if (tab === 'users') return [<SetPassword />, <Users route={route} />];
+  return tab === 'quotas' ? [<EditQuota />, <Quotas route={route} />] : [<NewAcl />, <Acls route={route} />];
 }

@@ -93,7 +93,9 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
 /** Changes the password of a user, or creates a user if `of` is omitted. */
 export function SetPassword({ of }: { of?: UserView }): JSX.Element {
   const change = (field: Fields): Change | undefined => {
-    const [user, password, mechanism] = [of?.user ?? field('user').trim(), field('password'), field('mechanism')];
+    const user = of?.user ?? field('user').trim();
+    const password = field('password');
+    const mechanism = field('mechanism');
     if (user === '' || password === '') return undefined;
     const command = `tidelog security users set ${shellWord(user)} --mechanism ${mechanism}`;
     return { path: pathOf('users', user), method: 'POST', body: { password, mechanism }, command };

@@ -24,8 +24,7 @@ export function NewTopicForm(): JSX.Element {
     (topic: NewTopic) => fetchJson<TopicView>('/topics', { method: 'POST', body: topic }),
     (topic) => goTo(['topics', topic.name]),
   );
-  const configs: Readonly<Record<string, string>> =
-    cleanup === 'compact' ? { 'cleanup.policy': 'compact' } : cleanup === 'never' ? { 'retention.ms': '-1' } : {};
+  const configs: Readonly<Record<string, string>> = configsOf(cleanup);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const numberOf = (text: string): number | undefined => (text === '' ? undefined : Number(text));
@@ -78,6 +77,11 @@ export function NewTopicForm(): JSX.Element {
       <Command text={`tidelog topics create ${name || 'NAME'}${options.join('')}`} />
     </form>
   );
+}
+
+function configsOf(cleanup: string): Readonly<Record<string, string>> {
+  if (cleanup === 'compact') return { 'cleanup.policy': 'compact' };
+  return cleanup === 'never' ? { 'retention.ms': '-1' } : {};
 }
 
 interface CountFieldProps {

@@ -66,17 +66,7 @@ function PartitionRow({ topic, partition: one, isTiered }: PartitionRowProps): J
       <td>
         <a href={linkTo(['topics', topic], { partition: String(partition) })}>{partition}</a>
       </td>
-      <td>
-        {isOutdated ? (
-          <State tone="quiet">unknown</State>
-        ) : leaderId < 0 ? (
-          <State tone="bad">offline</State>
-        ) : missing.length > 0 ? (
-          <State tone="warn">broker {missing.join(', ')} out of sync</State>
-        ) : (
-          <State tone="good">in sync</State>
-        )}
-      </td>
+      <td>{stateOf(isOutdated, leaderId, missing)}</td>
       <td class="replicas">
         {replicas.map((nodeId) => (
           <span key={nodeId} class={missing.includes(nodeId) ? 'behind' : ''}>
@@ -94,6 +84,16 @@ function PartitionRow({ topic, partition: one, isTiered }: PartitionRowProps): J
       {isTiered && <td class="number wide mono">{one.remoteEndOffset}</td>}
       <td class="number wide mono">{endOffset}</td>
     </tr>
+  );
+}
+
+function stateOf(isOutdated: boolean, leaderId: number, missing: readonly number[]): JSX.Element {
+  if (isOutdated) return <State tone="quiet">unknown</State>;
+  if (leaderId < 0) return <State tone="bad">offline</State>;
+  return missing.length > 0 ? (
+    <State tone="warn">broker {missing.join(', ')} out of sync</State>
+  ) : (
+    <State tone="good">in sync</State>
   );
 }
 

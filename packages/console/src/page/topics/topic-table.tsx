@@ -49,11 +49,7 @@ export function TopicTable({ rows, route }: { rows: readonly TopicRow[]; route: 
       <thead>
         <tr>
           {Object.entries(columns).map(([key, { title, class: className }]) => (
-            <th
-              key={key}
-              class={className}
-              aria-sort={key === sort ? (key === 'name' ? 'ascending' : 'descending') : 'none'}
-            >
+            <th key={key} class={className} aria-sort={sortOrderOf(key, sort)}>
               <button type="button" class="plain" onClick={() => replaceQuery(route, { sort: key })}>
                 {title}
               </button>
@@ -70,6 +66,11 @@ export function TopicTable({ rows, route }: { rows: readonly TopicRow[]; route: 
       </tbody>
     </table>
   );
+}
+
+function sortOrderOf(key: string, sort: string): 'ascending' | 'descending' | 'none' {
+  if (key !== sort) return 'none';
+  return key === 'name' ? 'ascending' : 'descending';
 }
 
 /** Memoized, because most rows do not change during scrolling. */

@@ -109,7 +109,7 @@ function TransactionTable({ open }: { open: readonly OpenTransaction[] }): JSX.E
                 {ageMs === undefined ? 'unknown' : durationText(ageMs)}
               </td>
               <td class="number" data-label="Timeout">
-                {timeoutMs === undefined ? (state === 'Hanging' ? 'never' : 'unknown') : durationText(timeoutMs)}
+                {timeoutText(timeoutMs, state)}
               </td>
               <td data-label="Blocks">
                 <BlockedPartitions partitions={partitions} />
@@ -123,6 +123,11 @@ function TransactionTable({ open }: { open: readonly OpenTransaction[] }): JSX.E
       </tbody>
     </table>
   );
+}
+
+function timeoutText(timeoutMs: number | undefined, state: string): string {
+  if (timeoutMs !== undefined) return durationText(timeoutMs);
+  return state === 'Hanging' ? 'never' : 'unknown';
 }
 
 function BlockedPartitions({ partitions }: Pick<OpenTransaction, 'partitions'>): JSX.Element {
@@ -154,10 +159,8 @@ function Abort({ transaction }: { transaction: OpenTransaction }): JSX.Element |
   const button = { kind: 'danger', label: 'Abort', submitLabel: 'Abort transaction' } as const;
   if (id !== undefined) {
     if (state !== 'Ongoing') return null;
-    const [path, command] = [
-      pathOf('transactions', id, 'terminate'),
-      `tidelog transactions force-terminate ${shellWord(id)}`,
-    ];
+    const path = pathOf('transactions', id, 'terminate');
+    const command = `tidelog transactions force-terminate ${shellWord(id)}`;
     return (
       <ActionDialog {...button} title={`Abort transaction ${id}`} change={() => ({ path, method: 'POST', command })}>
         <p>

@@ -6,7 +6,9 @@ import { ConfigOperation } from '../config-changes.ts';
 import { decideAlterConfigs, decideIncrementalAlterConfigs } from './alter-configs.ts';
 
 const { SET, DELETE, APPEND, SUBTRACT } = ConfigOperation;
-const [TOPIC, BROKER, GROUP] = [2, 4, 32];
+const TOPIC = 2;
+const BROKER = 4;
+const GROUP = 32;
 
 type Change = readonly [name: string, operation: number, value: string | null];
 
@@ -73,7 +75,8 @@ describe('IncrementalAlterConfigs', () => {
 
   it('rejects max.connections.per.ip=0 unless an override allows some address', () => {
     const harness = cluster();
-    const [limit, overrides] = ['max.connections.per.ip', 'max.connections.per.ip.overrides'];
+    const limit = 'max.connections.per.ip';
+    const overrides = 'max.connections.per.ip.overrides';
     expect(alter(harness, BROKER, '', [limit, SET, '0'])).toBe(ErrorCode.INVALID_CONFIG);
     expect(alter(harness, BROKER, '', [overrides, SET, '10.0.0.7:5'])).toBe(0);
     expect(alter(harness, BROKER, '1', [limit, SET, '0'])).toBe(0);

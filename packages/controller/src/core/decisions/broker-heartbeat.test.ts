@@ -184,7 +184,8 @@ describe('BrokerHeartbeat', () => {
 
   it('removes replicas in a failed log directory from the ISR', () => {
     const random = new SeededRandom(3);
-    const [good, bad] = [randomUuid(random), randomUuid(random)];
+    const good = randomUuid(random);
+    const bad = randomUuid(random);
     const harness = new CoreHarness();
     harness.bringUp([1], { logDirs: [bad] });
     harness.bringUp([2], { logDirs: [good] });
@@ -196,7 +197,8 @@ describe('BrokerHeartbeat', () => {
 
   it('finishes handling a failed log directory if a previous controller wrote only some records', () => {
     const random = new SeededRandom(3);
-    const [good, bad] = [randomUuid(random), randomUuid(random)];
+    const good = randomUuid(random);
+    const bad = randomUuid(random);
     const harness = new CoreHarness();
     harness.bringUp([1], { logDirs: [bad] });
     harness.bringUp([2], { logDirs: [good] });

@@ -52,7 +52,8 @@ export class CommitSearch {
   /** Returns undefined if the log has no decision, for example because that record is lost or compacted. */
   hasCommitted(wanted: TransactionIdentity): boolean | undefined {
     const byEpoch = this.#decisions.get(epochKey(wanted.producerId, wanted.producerEpoch));
-    const [key, { topic = '', partition = 0 }] = [transactionKey(wanted), wanted];
+    const key = transactionKey(wanted);
+    const { topic = '', partition = 0 } = wanted;
     // Without KIP-890, a checkpoint can give a hanging transaction the start time of a later one in other partitions.
     const included = topic === '' ? undefined : this.#partitions.get(key);
     const isOther = included !== undefined && included.get(topic)?.includes(partition) !== true;

@@ -167,7 +167,8 @@ describe('record filtering', () => {
   const header = headerOf(batch);
   const filtered = (map: KeyMap, dropTombstones = false): RecordFilter => {
     const filter = new RecordFilter(recordsPayload(Chunks.of(batch), header, 1e6), header, { map, dropTombstones });
-    while (!filter.run(2));
+    let hasMore = true;
+    while (hasMore) hasMore = !filter.run(2);
     return filter;
   };
   const rebuilt = (filter: RecordFilter, horizon: number | undefined): Buffer => {

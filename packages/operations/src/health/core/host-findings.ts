@@ -134,7 +134,8 @@ export function logEntryKey({ message, fields }: Pick<LogEntry, 'message' | 'fie
 
 function logFinding({ level, message, fields, agoMs }: LogEntry, nodes: string): Finding[] {
   const known = loggedCauses.find(([pattern]) => pattern.test(message));
-  const cause = known === undefined ? (level === 'error' ? 'logged-error' : 'logged-warning') : known[1];
+  const generalCause = level === 'error' ? 'logged-error' : 'logged-warning';
+  const cause = known === undefined ? generalCause : known[1];
   if (cause === undefined) return [];
   const when = `on ${nodes}, ${duration(agoMs)} ago`;
   if (cause === 'access-denied') {

@@ -38,7 +38,14 @@ export function failedLinks(reports: readonly NodeReport[]): FailedLink[] {
 
 /** Returns the nodes at the other end of a node's failed links. */
 export function peersOf(id: number, links: readonly FailedLink[]): number[] {
-  return [...new Set(links.flatMap(({ from, to }) => (from === id ? [to] : to === id ? [from] : [])))];
+  return [
+    ...new Set(
+      links.flatMap(({ from, to }) => {
+        if (from === id) return [to];
+        return to === id ? [from] : [];
+      }),
+    ),
+  ];
 }
 
 export function linkFindings(links: readonly FailedLink[]): Finding[] {

@@ -177,7 +177,8 @@ function unreachableFinding(
   const isUnconfirmed = broker?.isFenced === false && asBroker.length + asVoter.length === 0;
   const orAdvertised = isUnconfirmed ? ' If it is running normally, check its advertised.listeners.' : '';
   const cause = probe.kind === 'timeout' ? 'node-unresponsive' : 'node-down';
-  const state = probe.kind === 'timeout' ? 'unresponsive' : isUnconfirmed ? 'unreachable' : 'down';
+  const failedState = isUnconfirmed ? 'unreachable' : 'down';
+  const state = probe.kind === 'timeout' ? 'unresponsive' : failedState;
   return finding(cause, `${name} is ${state}: ${detail}.`, { nodeId, remedy: causes[cause].advice + orAdvertised });
 }
 

@@ -129,7 +129,8 @@ function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Findi
     const remedy = `Run "tidelog configs alter ${topic} --add-config min.insync.replicas=${expected}".`;
     findings.push(finding('misconfiguration', problem, { remedy }));
   }
-  const [inSync = 1, replicas = 1] = [settings['min.insync.replicas'], settings['default.replication.factor']];
+  const inSync = settings['min.insync.replicas'] ?? 1;
+  const replicas = settings['default.replication.factor'] ?? 1;
   const { syncingTopicWithLowMinIsr: syncing } = metadata;
   if (syncing !== undefined) {
     const problem = `After a power cut, ${syncing} can stay offline until all nodes return: min.insync.replicas is 1.`;

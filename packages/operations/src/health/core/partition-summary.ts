@@ -23,8 +23,11 @@ export function* summarizePartitions(
   minIsrOf: (topic: string) => number,
   domains: ReadonlyMap<number, readonly string[]> = new Map(),
 ): Steps<PartitionSummary> {
-  const [offline, underMinIsr, underReplicated] = [new Collector(), new Collector(), new Collector()];
-  const [concentrated, unreplicated] = [new Collector(), new Collector()];
+  const offline = new Collector();
+  const underMinIsr = new Collector();
+  const underReplicated = new Collector();
+  const concentrated = new Collector();
+  const unreplicated = new Collector();
   let criticalDomain: string | undefined;
   const underMinIsrLeaders = new Set<number>();
   const criticalDomainOf = (replicas: readonly number[], minIsr: number): string | undefined =>

@@ -95,8 +95,13 @@ function testOf(operator: string, literal: string): Condition['test'] {
   return (value) => {
     const actual = number === undefined ? value : numberOf(value);
     if (actual === undefined) return false;
-    return operator.includes(actual < expected ? '<' : actual > expected ? '>' : '=');
+    return operator.includes(relationOf(actual, expected));
   };
+}
+
+function relationOf<T>(actual: T, expected: T): '<' | '=' | '>' {
+  if (actual < expected) return '<';
+  return actual > expected ? '>' : '=';
 }
 
 /** Parses a number. A long integer becomes a bigint, because IDs often exceed the precision of a double. */

@@ -68,8 +68,14 @@ function unescaped(token: string): string {
   }
 }
 
-const [space, quote, comma, backslash] = [0x20, 0x22, 0x2c, 0x5c];
-const [openBracket, closeBracket, openBrace, closeBrace] = [0x5b, 0x5d, 0x7b, 0x7d];
+const space = 0x20;
+const quote = 0x22;
+const comma = 0x2c;
+const backslash = 0x5c;
+const openBracket = 0x5b;
+const closeBracket = 0x5d;
+const openBrace = 0x7b;
+const closeBrace = 0x7d;
 
 function skipSpace(json: string, start: number): number {
   let at = start;

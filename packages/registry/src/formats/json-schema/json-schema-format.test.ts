@@ -185,7 +185,8 @@ describe('references', () => {
     ['an indirect name', (x) => [{ $ref: './dir/a.json' }, { 'b.json': x, 'dir/a.json': { $ref: 'b.json' } }]],
     ['the $id of a reference', (x) => [{ $ref: 'https://x.test/a' }, { a: { $id: 'https://x.test/a', ...x } }]],
   ])('resolves %s', (_name, create) => {
-    const [narrow, wide] = [parse(...create({ type: 'integer' })), parse(...create({ type: 'number' }))];
+    const narrow = parse(...create({ type: 'integer' }));
+    const wide = parse(...create({ type: 'number' }));
     const options = { budget: new StepBudget(), isLenient: false };
     expect(jsonSchemaFormat.compare(wide, narrow, options)).toEqual([]);
     expect(jsonSchemaFormat.compare(narrow, wide, options)).toMatchObject([{ type: 'TYPE_NARROWED' }]);
@@ -250,7 +251,8 @@ describe('bad input', () => {
   });
 
   test('never runs a pattern', () => {
-    const [pattern, name] = ['^(a+)+$', `${'a'.repeat(80)}!`];
+    const pattern = '^(a+)+$';
+    const name = `${'a'.repeat(80)}!`;
     const reader = { patternProperties: { [pattern]: { pattern } } };
     expect(compare(reader, closed({ [name]: { const: name } }))).toMatchObject([{ type: 'KEYWORD_CHANGED' }]);
   });

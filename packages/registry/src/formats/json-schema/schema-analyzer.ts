@@ -85,7 +85,8 @@ export class SchemaAnalyzer {
   /** The range of a number, or of the size of a string, an array or an object. */
   range({ kind, constant, schemas }: Variant): Range {
     const value = constant?.[1];
-    let [low, high] = [boundKeywords[kind] === numberBounds ? -infinity : 0n, infinity];
+    let low = boundKeywords[kind] === numberBounds ? -infinity : 0n;
+    let high = infinity;
     if (value instanceof JsonNumber) low = high = value.units;
     if (typeof value === 'string') {
       this.#budget.spend(value.length >> 4);

@@ -102,7 +102,7 @@ export class SchemaComparison {
     if (cause.findings.length === 0) return [];
     if (reader !== nothing) return [summary ? { ...summary, path } : { path, cause }];
     const type = path.startsWith('[') ? 'ITEM_NOT_ALLOWED' : 'PROPERTY_NOT_ALLOWED';
-    const subject = path.startsWith('[') ? 'this item' : path === '.*' ? 'additional properties' : `"${path.slice(1)}"`;
+    const subject = subjectAt(path);
     return [problem(type, `The writer may write ${subject}, which the reader does not allow.`, path)];
   }
 
@@ -138,7 +138,8 @@ export class SchemaComparison {
     for (const keyword of boundKeywords[kind]) {
       const number = reader.get(keyword)?.number;
       if (number === undefined) continue;
-      const [allowed, written] = [rangeOfBound(keyword, number), this.#analyzer.range(variant)];
+      const allowed = rangeOfBound(keyword, number);
+      const written = this.#analyzer.range(variant);
       if (written.low < allowed.low || written.high > allowed.high) yield narrowed(keyword, number);
     }
     const divisor = reader.get('multipleOf')?.number;
@@ -159,7 +160,7 @@ export class SchemaComparison {
       yield problem('KEYWORD_CHANGED', `The reader adds or changes ${names}, so it may reject what the writer allows.`);
     }
     // The meaning of these depends on all other keywords. The caller has found that the schema changed.
-    const unevaluated = kind === 'object' ? 'unevaluatedProperties' : kind === 'array' ? 'unevaluatedItems' : '';
+    const unevaluated = unevaluatedKeyword(kind);
     if ((subschema(reader, unevaluated) ?? anything) === anything) return;
     yield problem(
       'KEYWORD_CHANGED',
@@ -170,7 +171,8 @@ export class SchemaComparison {
   *#checkObject(reader: Schema, variant: Variant): Generator<Finding> {
     const analyzer = this.#analyzer;
     const { schemas } = variant;
-    const [required, declared] = [analyzer.names(schemas, 'required'), analyzer.names(schemas, 'properties')];
+    const required = analyzer.names(schemas, 'required');
+    const declared = analyzer.names(schemas, 'properties');
     for (const name of analyzer.names([reader], 'required')) {
       if (required.has(name)) continue;
       const description = `The reader requires "${name}", but the writer may omit it. Make the property optional.`;
@@ -260,6 +262,16 @@ export class SchemaComparison {
     const overlapping = ruledOut.filter((other) => !this.#analyzer.isDisjoint(variant, other));
     return overlapping.some((other) => this.#claim(other, [schema]).findings.length === 0);
   }
+}
+
+function unevaluatedKeyword(kind: string): string {
+  if (kind === 'object') return 'unevaluatedProperties';
+  return kind === 'array' ? 'unevaluatedItems' : '';
+}
+
+function subjectAt(path: string): string {
+  if (path.startsWith('[')) return 'this item';
+  return path === '.*' ? 'additional properties' : `"${path.slice(1)}"`;
 }
 
 function addedToOpenObject(name: string): Incompatibility {

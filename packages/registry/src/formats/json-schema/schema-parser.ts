@@ -144,7 +144,8 @@ export class SchemaParser {
     const declared = isString(json.$schema) ? /json-schema\.org\/draft[-/](0[467]|2019|2020)/.exec(json.$schema) : null;
     const draft = declared === null ? outer.draft : Number(declared[1]);
     const isHiddenByRef = draft !== undefined && draft <= 7 && json.$ref !== undefined && outer.depth > 0;
-    const id = isHiddenByRef ? undefined : draft === 4 ? json.id : json.$id;
+    const declaredId = draft === 4 ? json.id : json.$id;
+    const id = isHiddenByRef ? undefined : declaredId;
     const base = (isString(id) ? this.#absolute(id, outer.base) : undefined) ?? outer.base;
     const scope = { ...outer, draft, base, depth: outer.depth + 1 };
     const anchors = [isString(id) ? id.split('#')[1] : undefined, json.$anchor, json.$dynamicAnchor].filter(isString);

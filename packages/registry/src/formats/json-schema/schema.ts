@@ -45,7 +45,8 @@ export function kindOf(value: Json): Kind {
   if (value instanceof JsonNumber) return value.isInteger ? 'integer' : 'fraction';
   if (isObject(value)) return 'object';
   if (Array.isArray(value)) return 'array';
-  return value === null ? 'null' : typeof value === 'string' ? 'string' : 'boolean';
+  if (value === null) return 'null';
+  return typeof value === 'string' ? 'string' : 'boolean';
 }
 
 export function allowsKind(schema: Schema, kind: Kind): boolean {

@@ -53,7 +53,8 @@ class Comparison {
   }
 
   run(reader: LinkedFile, writer: LinkedFile): Incompatibility[] {
-    const [readerPackage, writerPackage] = [reader.proto.package, writer.proto.package];
+    const readerPackage = reader.proto.package;
+    const writerPackage = writer.proto.package;
     if (readerPackage !== writerPackage) {
       const problem = `is the writer's package, but the reader's is "${readerPackage}"`;
       this.#report('PACKAGE_CHANGED', writerPackage || '""', problem);

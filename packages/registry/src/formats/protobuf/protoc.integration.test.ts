@@ -81,7 +81,8 @@ test('a text differs from its descriptor if protoc puts a map entry before a dec
     const file = fromBinary(FileDescriptorProtoSchema, Buffer.from(parse(schema).serialized, 'base64'));
     return file.messageType[0]!.nestedType.findIndex((message) => message.name === 'C');
   };
-  const [text, descriptor] = [parse(extras['entry-first.proto']), parse(descriptors['entry-first.proto']!)];
+  const text = parse(extras['entry-first.proto']);
+  const descriptor = parse(descriptors['entry-first.proto']!);
   expect(descriptor.normalized).not.toBe(text.normalized);
   expect([text.canonical, text.normalized].map(indexOfC)).toEqual([0, 0]);
   expect([descriptor.canonical, descriptor.normalized].map(indexOfC)).toEqual([1, 1]);

@@ -37,6 +37,7 @@ export function isInRange(range: string, host: string): boolean {
   if (!range.includes('/') || !isHostRange(range)) return false;
   const [text = ''] = host.split('%');
   if (!ipaddr.isValid(text)) return false;
-  const [address, cidr] = [ipaddr.parse(text), ipaddr.parseCIDR(range)];
+  const address = ipaddr.parse(text);
+  const cidr = ipaddr.parseCIDR(range);
   return address.kind() === cidr[0].kind() && address.match(cidr);
 }

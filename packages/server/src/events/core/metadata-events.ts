@@ -217,7 +217,8 @@ function* configEvents({ image, delta }: MetadataChange): Generator<LogEvent> {
       { [ConfigResourceType.TOPIC]: 'topic', [ConfigResourceType.GROUP]: 'group' }[resourceType] ?? 'broker';
     const named = resourceName === '' ? 'all brokers' : `${resourceKind} ${resourceName}`;
     const message = `configuration of ${named} changed`;
-    const subject = isTopic ? { topic: resourceName } : resourceKind === 'group' ? { group: resourceName } : {};
+    const groupSubject = resourceKind === 'group' ? { group: resourceName } : {};
+    const subject = isTopic ? { topic: resourceName } : groupSubject;
     yield { event: 'config-changed', message, details, ...subject };
   }
 }

@@ -39,8 +39,10 @@ export function laggingPartitions(
     if (stalledMs >= stallMs && busyMembers.has(member?.memberId)) slowMembers.add(member?.memberId);
     return [{ partition, offset, lag, stalledMs, member }];
   });
-  const rank = ({ lag, isMemberSlow, stalledMs }: Lagging): number =>
-    lag <= 1 ? -1 : isMemberSlow ? stallMs : stalledMs;
+  const rank = ({ lag, isMemberSlow, stalledMs }: Lagging): number => {
+    if (lag <= 1) return -1;
+    return isMemberSlow ? stallMs : stalledMs;
+  };
   return observed
     .map((one) => ({ ...one, isMemberSlow: slowMembers.has(one.member?.memberId) }))
     .toSorted((a, b) => rank(b) - rank(a));

@@ -51,7 +51,8 @@ test('a static member may not commit once the coordinator has written the member
 test("a static member's partitions may be reassigned once its replacement has sent JoinGroup", () => {
   const history = new GroupHistory('g', { now: () => 0, trace: () => undefined });
   const requested = { sentAt: 0, wasCurrent: true };
-  const [former, other] = [newMember('former'), { ...newMember('other'), instanceId: 'o' }];
+  const former = newMember('former');
+  const other = { ...newMember('other'), instanceId: 'o' };
   for (const member of [former, other]) history.onAlive(member, requested);
   history.onAssigned(former, [0], requested);
   expect(() => history.onAssigned(other, [0], requested)).toThrow('partition 0 is assigned to other');
@@ -107,7 +108,8 @@ test('a fetched offset must not come from a rejected commit, whichever response 
     const respond = history.onCommit(newMember('former'), { partition: 0, offset: 5, since });
     return { reject: () => respond(ErrorCode.ILLEGAL_GENERATION), fetch: () => history.onOffsetFetch(0, since)(5) };
   };
-  const [first, second] = [commit(), commit()];
+  const first = commit();
+  const second = commit();
   first.reject();
   expect(first.fetch).toThrow('fetched the rejected offset 5');
   second.fetch();

@@ -16,7 +16,8 @@ function newMember(memberId: string): GroupMember {
  */
 function given({ now, sentAt, revokingSince }: { now: number; sentAt: number; revokingSince?: number }): void {
   const owners = new SingleOwner(() => now);
-  const [first, second] = [newMember('first'), newMember('second')];
+  const first = newMember('first');
+  const second = newMember('second');
   owners.onAlive(first, 0);
   owners.onAssigned(first, [0]);
   owners.onAlive(first, sentAt, revokingSince);
@@ -47,7 +48,8 @@ test('a member that must revoke partitions keeps the others until the rebalance 
  */
 function assignAfterUnanswered(owned: readonly number[], partition: number): void {
   const owners = new SingleOwner(() => requested);
-  const [first, second] = [newMember('first'), newMember('second')];
+  const first = newMember('first');
+  const second = newMember('second');
   owners.onUnanswered(first, owned, 0);
   owners.onAlive(first, requested);
   owners.onAssigned(first, [0, 1]);
@@ -65,7 +67,8 @@ test('a partition may not be reassigned if its owner listed it in a heartbeat th
 
 test("a member with an unanswered heartbeat may not be assigned another member's partition", () => {
   const owners = new SingleOwner(() => requested);
-  const [first, second] = [newMember('first'), newMember('second')];
+  const first = newMember('first');
+  const second = newMember('second');
   owners.onAlive(first, requested);
   owners.onAssigned(first, [0]);
   owners.onUnanswered(second, [], 0);

@@ -9,7 +9,8 @@ test.each([false, true])('a reassigned log survives a power cut, with flush.befo
   const site = new Site(random, settings, () => undefined);
   await startSite(site);
   const { nodes } = site.production;
-  const [source, target] = [must(nodes[0]), must(nodes[1])];
+  const source = must(nodes[0]);
+  const target = must(nodes[1]);
   const replica = () => target.node?.broker?.broker.replicas.get('moved', 0);
   await site.run('the partition is reassigned', async (kafka) => {
     const topic = { assignment: [[source.id]], config: { 'remote.storage.enable': false } };

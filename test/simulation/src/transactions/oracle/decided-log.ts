@@ -77,7 +77,8 @@ function checkConsumed(
 ): void {
   const consumed = history.consumedFrom(topic, partition);
   for (let i = 0; i < Math.max(consumed.length, decided.length); i++) {
-    const [read, there] = [consumed[i], decided[i]];
+    const read = consumed[i];
+    const there = decided[i];
     if (read?.offset === there?.offset && read?.value === there?.value) continue;
     const detail = `consumed ${read?.value} at ${read?.offset}, but the log has ${there?.value} at ${there?.offset}`;
     throw new Violation('consumed records differ from the log', `${topic}-${partition}: ${detail}`);

@@ -100,7 +100,8 @@ export function inOrder(subscribers: readonly MemberSubscription[]): MemberSubsc
 }
 
 function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 /** Returns the sorted names of the existing topics that at least one member subscribes to. */

@@ -88,7 +88,8 @@ describe('cooperative-sticky', () => {
   const partitions = new Map([['a', 6]]);
 
   test('assigns revoked partitions to a new member in the second rebalance', () => {
-    const [m1, m2] = [assignmentOf([0, 1, 2].map((i) => ['a', i])), assignmentOf([3, 4, 5].map((i) => ['a', i]))];
+    const m1 = assignmentOf([0, 1, 2].map((i) => ['a', i]));
+    const m2 = assignmentOf([3, 4, 5].map((i) => ['a', i]));
     const first = cooperativeSticky.assign(
       [member('m1', ['a'], m1), member('m2', ['a'], m2), member('m3', ['a'])],
       partitions,

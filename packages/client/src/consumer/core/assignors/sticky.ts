@@ -93,7 +93,8 @@ class StickyTarget {
     // Assign the partitions with the fewest eligible members first.
     free.sort(([a], [b]) => this.#eligible(a).length - this.#eligible(b).length);
     for (const pair of free) this.#pairs.get(this.#least(pair[0]))?.push(pair);
-    while (this.#moveOne());
+    let hasMoved = true;
+    while (hasMoved) hasMoved = this.#moveOne();
   }
 
   get result(): ReadonlyMap<string, Assignment> {

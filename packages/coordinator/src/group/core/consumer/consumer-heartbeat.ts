@@ -207,14 +207,15 @@ function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartb
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? member.rebalanceTimeoutMs : rebalanceTimeoutMs,
     subscribedTopicNames:
       subscribedTopicNames === null ? member.subscribedTopicNames : [...new Set(subscribedTopicNames)].sort(),
-    subscribedTopicRegex:
-      subscribedTopicRegex === null
-        ? member.subscribedTopicRegex
-        : subscribedTopicRegex === ''
-          ? null
-          : subscribedTopicRegex,
-    serverAssignor: serverAssignor === null ? member.serverAssignor : serverAssignor === '' ? null : serverAssignor,
+    subscribedTopicRegex: updatedText(member.subscribedTopicRegex, subscribedTopicRegex),
+    serverAssignor: updatedText(member.serverAssignor, serverAssignor),
   };
+}
+
+/** In a heartbeat, null keeps a field's current value, and an empty string clears it. */
+function updatedText(current: string | null, requested: string | null): string | null {
+  if (requested === null) return current;
+  return requested === '' ? null : requested;
 }
 
 /** Validates the request's fields without checking any group state. Returns undefined if the request is valid. */

@@ -112,7 +112,8 @@ describe.each([
 
   test('decides whether a classic member joins a consumer group, and then downgrades it', () => {
     const harness = new GroupHarness(options);
-    const [consumer, classic] = [new ConsumerMembers(harness), new ClassicMembers(harness)];
+    const consumer = new ConsumerMembers(harness);
+    const classic = new ClassicMembers(harness);
     consumer.join('n');
     classic.join('a', { metadata: subscription() });
     expect(classic.joinResult('a')).toMatch(admits ? /^generation/ : /^INCONSISTENT_GROUP_PROTOCOL/);
@@ -122,7 +123,8 @@ describe.each([
 
   test('lets an empty group change its protocol in both directions', () => {
     const harness = new GroupHarness(options);
-    const [consumer, classic] = [new ConsumerMembers(harness), new ClassicMembers(harness)];
+    const consumer = new ConsumerMembers(harness);
+    const classic = new ClassicMembers(harness);
     commitOffset(harness, { groupId: 'g', memberId: '', generationId: -1, offset: 5 });
     expect(consumer.join('n')).toMatch(/^epoch/);
     consumer.leave('n');

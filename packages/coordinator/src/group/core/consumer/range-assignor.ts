@@ -23,5 +23,6 @@ export function assignRange({ members, topics }: AssignorInput): TargetAssignmen
 function byIdentity(a: AssignorMember, b: AssignorMember): number {
   const left = a.instanceId ?? a.memberId;
   const right = b.instanceId ?? b.memberId;
-  return left < right ? -1 : left > right ? 1 : 0;
+  if (left < right) return -1;
+  return left > right ? 1 : 0;
 }

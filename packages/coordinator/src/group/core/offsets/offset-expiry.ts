@@ -59,7 +59,8 @@ export class OffsetExpiry {
   runFullPass(ctx: GroupContext): void {
     this.#groups = this.#groupId = undefined;
     this.#appliesRetention = true;
-    while (!this.#advance(ctx));
+    let isComplete = false;
+    while (!isComplete) isComplete = this.#advance(ctx);
   }
 
   get #checkIntervalMs(): Millis {
