@@ -11,7 +11,7 @@ type CommandLoader = () => Promise<(program: Command) => void>;
 /** The commands, under their headings in the help. */
 const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>> = {
   'Topics and records': {
-    topics: async () => (await import('./commands/topics.ts')).addTopics,
+    topics: async () => (await import('./commands/topics/topics.ts')).addTopics,
     produce: async () => (await import('./commands/produce.ts')).addProduce,
     consume: async () => (await import('./commands/consume.ts')).addConsume,
     schemas: async () => (await import('./commands/schemas.ts')).addSchemas,
@@ -25,16 +25,16 @@ const subjects: Readonly<Record<string, Readonly<Record<string, CommandLoader>>>
   },
   Diagnostics: {
     doctor: async () => (await import('./commands/doctor.ts')).addDoctor,
-    debug: async () => (await import('./commands/debug.ts')).addDebug,
+    debug: async () => (await import('./commands/debug/debug.ts')).addDebug,
   },
   'Cluster administration': {
-    cluster: async () => (await import('./commands/cluster.ts')).addCluster,
+    cluster: async () => (await import('./commands/cluster/cluster.ts')).addCluster,
     brokers: async () => (await import('./commands/brokers.ts')).addBrokers,
     balancer: async () => (await import('./commands/balancer.ts')).addBalancer,
-    disks: async () => (await import('./commands/disks.ts')).addDisks,
+    disks: async () => (await import('./commands/disks/disks.ts')).addDisks,
     reassign: async () => (await import('./commands/reassign.ts')).addReassign,
-    backup: async () => (await import('./commands/backup.ts')).addBackup,
-    security: async () => (await import('./commands/security.ts')).addSecurity,
+    backup: async () => (await import('./commands/backup/backup.ts')).addBackup,
+    security: async () => (await import('./commands/security/security.ts')).addSecurity,
   },
   'Running nodes': {
     dev: async () => (await import('./commands/dev.ts')).addDev,

@@ -58,12 +58,12 @@ import { BrokerSessions } from './core/broker-sessions.ts';
 import { ControllerState } from './core/controller-state.ts';
 import { changesPerBatch, type Decision, type DecisionContext, type SteppedDecision } from './core/decision.ts';
 import { decideBootstrap } from './core/decisions/bootstrap.ts';
-import { decideFenceStaleBroker, isControllerIsolated } from './core/decisions/fence-stale-brokers.ts';
+import { decideFenceStaleBroker, isControllerIsolated } from './core/decisions/nodes/fence-stale-brokers.ts';
 import { mapEach } from './core/lists.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
-import { withSchemaIdFloor } from './core/schema-registry-rules.ts';
+import { withSchemaIdFloor } from './core/topics/schema-registry-rules.ts';
 import { WriteQueue } from './write-queue.ts';
 
 interface ControllerOptions {

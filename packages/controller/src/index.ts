@@ -7,5 +7,5 @@ export { planRestore, type RestorePlan } from './core/restore-plan.ts';
 export { managedFeatures } from './core/supported-features.ts';
 export { decideRestoreTopic } from './core/decisions/restore-topic.ts';
 export { authorizationFailure } from './api/controller-deps.ts';
-export { raiseSchemaIdFloor } from './core/schema-registry-rules.ts';
+export { raiseSchemaIdFloor } from './core/topics/schema-registry-rules.ts';
 export { withExistingTopicsTiered } from './core/remote-storage-feature.ts';

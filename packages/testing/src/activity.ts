@@ -4,8 +4,8 @@
  */
 import { errorName, type ErrorCode, type Fetch, type RequestOf } from '@tidelog/protocol';
 import { LRUCache } from 'lru-cache';
-import { topicOf, topicsOf, type ClientRequest } from './client-request.ts';
-import { isErrorField } from './error-response.ts';
+import { topicOf, topicsOf, type ClientRequest } from './intercept/client-request.ts';
+import { isErrorField } from './intercept/error-response.ts';
 import type { LogLine } from './log-line.ts';
 
 /** The number of distinct errors to remember. */

@@ -3,7 +3,7 @@ import { coordinatorPartition, type TopicPartition } from '@tidelog/base';
 import type { PartitionImage } from '@tidelog/metadata';
 import type { ClusterRuntime } from './cluster-runtime.ts';
 import { leaderOf } from './log-reader.ts';
-import { waitForRequest, waitUntil } from './wait.ts';
+import { waitForRequest, waitUntil } from './waits/wait.ts';
 
 /** Returns the new leader's ID. */
 export async function moveLeader(

@@ -1,6 +1,6 @@
 /** The public API of the test kit. */
 export type { BrokerAddress, ClusterOptions } from './cluster-options.ts';
-export type { InterceptedRequest, Interception, InterceptOptions } from './intercept-options.ts';
+export type { InterceptedRequest, Interception, InterceptOptions } from './intercept/intercept-options.ts';
 export type { LogLine } from './log-line.ts';
 export type {
   NewRecord,

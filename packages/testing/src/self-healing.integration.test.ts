@@ -10,7 +10,7 @@ import type { BoundHandler } from '@tidelog/net';
 import { Fetch } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from './free-ports.ts';
-import { Links } from './links.ts';
+import { Links } from './process/links.ts';
 import { TestNode } from './test-node.ts';
 
 const host = '127.0.0.1';

@@ -17,8 +17,8 @@ import { collect, wholeNumber, withCommonOptions } from '../support/common-optio
 import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
-import { formatPrinter, jsonLine, visible } from '../support/record-format.ts';
-import { RecordSearch, withSearchOptions, type SearchFlags } from '../support/record-search.ts';
+import { formatPrinter, jsonLine, visible } from '../records/record-format.ts';
+import { RecordSearch, withSearchOptions, type SearchFlags } from '../records/record-search.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
 import { milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';

@@ -20,9 +20,9 @@ import {
 } from '../dev/data-directory.ts';
 import { findPorts, skippedPortMessages } from '../dev/port-probe.ts';
 import { collect } from '../support/common-options.ts';
-import { stopsOnHangup } from '../support/hangup.ts';
+import { stopsOnHangup } from '../node/hangup.ts';
 import { invocation } from '../support/invocation.ts';
-import { holderText, portHolder } from '../support/port-holder.ts';
+import { holderText, portHolder } from '../node/port-holder.ts';
 import { StatusLine } from '../support/status-line.ts';
 
 interface DevFlags {

@@ -8,7 +8,7 @@ import { Option, type Command } from 'commander';
 import { recordEncoder, withEncodingOptions, type RecordSchemaFlags } from '../schemas/records.ts';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
-import { linesOf, recordOfJson, recordOfLine, type LineFormat } from '../support/record-input.ts';
+import { linesOf, recordOfJson, recordOfLine, type LineFormat } from '../records/record-input.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
 interface ProduceFlags extends RecordSchemaFlags {

@@ -13,7 +13,7 @@ import { parseDate } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
-import { jsonBytes } from '../support/record-format.ts';
+import { jsonBytes } from '../records/record-format.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { milliseconds } from '../support/units.ts';
 

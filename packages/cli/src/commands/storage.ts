@@ -7,7 +7,7 @@ import type { Command } from 'commander';
 import { addStrayCommands } from '../recovery/strays.ts';
 import { collect } from '../support/common-options.ts';
 import { wantedLevels, type FeatureLevel } from '../support/feature-levels.ts';
-import { readConfig } from '../support/node-config.ts';
+import { readConfig } from '../node/node-config.ts';
 import { printJson } from '../support/output.ts';
 
 interface FormatFlags {

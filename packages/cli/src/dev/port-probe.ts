@@ -1,7 +1,7 @@
 /** Finds free ports for the brokers of `tidelog dev`. */
 import { connect } from 'node:net';
 import { NodeNetwork } from '@tidelog/base';
-import { holderText, portHolder } from '../support/port-holder.ts';
+import { holderText, portHolder } from '../node/port-holder.ts';
 import { defaultPort, planPorts, type PortPlan } from './core/port-plan.ts';
 
 const connectTimeoutMs = 250;

@@ -21,7 +21,7 @@ writeFileSync(
 function run(...flags: readonly string[]): Stats {
   const program = `
     import { runScript } from '@tidelog/base/script-loader';
-    import { setV8Flag } from '../support/v8-flags.ts';
+    import { setV8Flag } from '../node/v8-flags.ts';
     runScript(new URL('${pathToFileURL(entry).href}'), 'test');
     setV8Flag('--expose-gc');`;
   const output = execFileSync(

@@ -3,7 +3,7 @@ import { parseVoters, splitList } from '@tidelog/config';
 import { addressText, counted, createNodeWorld, type TopicPartition } from '@tidelog/base';
 import { planQuorumRecovery, recoverQuorum, type KeptVoter, type QuorumRecoveryPlan } from '@tidelog/server';
 import { wholeNumber } from '../support/common-options.ts';
-import { readConfig } from '../support/node-config.ts';
+import { readConfig } from '../node/node-config.ts';
 import { printJson } from '../support/output.ts';
 
 export interface RecoverFlags {

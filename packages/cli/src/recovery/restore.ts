@@ -5,7 +5,7 @@ import { restoreCluster, type NodeConfig, type RestoredCluster } from '@tidelog/
 import type { CheckpointFlags } from '../support/checkpoint-options.ts';
 import { wholeNumber } from '../support/common-options.ts';
 import { printLines } from '../support/escaped-console.ts';
-import { readConfig } from '../support/node-config.ts';
+import { readConfig } from '../node/node-config.ts';
 import { printJson } from '../support/output.ts';
 import { PhaseProgress } from '../support/phase-progress.ts';
 import { printCheckpoint } from './inspect-backup.ts';

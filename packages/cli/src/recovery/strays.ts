@@ -4,7 +4,7 @@ import { bytesText, counted, createNodeWorld } from '@tidelog/base';
 import { parseStrayDirectory } from '@tidelog/log';
 import { adoptStray, findStrays } from '@tidelog/server';
 import type { Command } from 'commander';
-import { configHelp, readConfig } from '../support/node-config.ts';
+import { configHelp, readConfig } from '../node/node-config.ts';
 import { printJson, printNone, printTable } from '../support/output.ts';
 
 const adoptHelp = `

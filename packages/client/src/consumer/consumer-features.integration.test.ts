@@ -6,7 +6,7 @@ import { Kafka, routeTo, type Message } from '../index.ts';
 import { committedOffset, filledTopic } from '../testing/filled-topic.ts';
 import { readValues } from '../testing/read-all.ts';
 import { shareCluster } from '../testing/shared-cluster.ts';
-import { UnassignedWatch } from './unassigned-watch.ts';
+import { UnassignedWatch } from './group/unassigned-watch.ts';
 
 const shared = shareCluster({ brokers: 1 });
 const offsetsOf = (messages: readonly Message[]): number[] => messages.map(({ offset }) => offset);

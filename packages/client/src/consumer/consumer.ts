@@ -9,12 +9,12 @@ import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { checkComparableKeys, checkTypedTopic } from '../table/compacted-topic.ts';
 import { defaultMaxBytes } from '../table/options.ts';
-import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
-import { BatchRun, type BatchHandler, type BatchRunOptions } from './batch-run.ts';
+import { BatchCollector, batchOptionNames, type BatchOptions } from './handlers/batch-collector.ts';
+import { BatchRun, type BatchHandler, type BatchRunOptions } from './handlers/batch-run.ts';
 import { ConsumerRuntime, type CommitSource } from './consumer-runtime.ts';
 import type { Assignment } from './core/assignment.ts';
-import { Interrupted } from './handler-calls.ts';
-import { HandlerRun, type MessageHandler, type RunOptions } from './handler-run.ts';
+import { Interrupted } from './handlers/handler-calls.ts';
+import { HandlerRun, type MessageHandler, type RunOptions } from './handlers/handler-run.ts';
 import { blockedPartitions, maxTransactionMs } from './health.ts';
 import {
   messagesOf,
@@ -37,8 +37,8 @@ import {
   type StartPosition,
 } from './options.ts';
 import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
-import { StateStores } from './state-stores.ts';
-import type { State } from './state.ts';
+import { StateStores } from './transform/state-stores.ts';
+import type { State } from './transform/state.ts';
 import { isFeedingStream } from './stream-feeding.ts';
 import {
   canRetryTransaction,
@@ -53,7 +53,7 @@ import {
   type StatefulOptions,
   type Transform,
   type TransformHandler,
-} from './transform.ts';
+} from './transform/transform.ts';
 
 /** How many records the message iterator takes from a partition's buffer at a time. */
 const recordsAtOnce = 100;

@@ -1,10 +1,10 @@
 /** Deserializes fetched records into message batches. */
 import type { BatchRecord } from '@tidelog/protocol';
-import { Interrupted, type HandlerCall, type HandlerContext } from './handler-calls.ts';
+import { Interrupted, type HandlerCall, type HandlerContext } from './handlers/handler-calls.ts';
 import { bytesOf, type InvalidMessageHandler, type Message } from './message.ts';
 import type { PartitionBuffer, RecordLease } from './partition-buffer.ts';
 import type { RecordDecoder } from './record-decoder.ts';
-import type { TimeSlice } from './time-slice.ts';
+import type { TimeSlice } from './handlers/time-slice.ts';
 
 /** Consecutive messages from one partition. Iterating over the batch yields its messages. */
 export interface MessageBatch<M> extends Iterable<M>, HandlerContext {

@@ -4,7 +4,7 @@
  */
 import type { BatchRecord } from '@tidelog/protocol';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import { Interrupted } from './handler-calls.ts';
+import { Interrupted } from './handlers/handler-calls.ts';
 import { reportTo, type Delivery } from './message-batch.ts';
 import type { Message } from './message.ts';
 import type { RecordLease } from './partition-buffer.ts';

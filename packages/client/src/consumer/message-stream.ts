@@ -1,7 +1,7 @@
 /** Implements `Consumer.stream`: a Readable whose messages count as processed only when they are acknowledged. */
 import { Readable } from 'node:stream';
 import type { ConsumerRuntime } from './consumer-runtime.ts';
-import { Interrupted, type HandlerCall, type Work } from './handler-calls.ts';
+import { Interrupted, type HandlerCall, type Work } from './handlers/handler-calls.ts';
 import { HeldRecords } from './held-records.ts';
 import { reportTo } from './message-batch.ts';
 import type { Message } from './message.ts';

@@ -10,7 +10,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
 import { unresponsiveAfterMs } from '../problem-list.ts';
 import { isInvalidRecord } from '../serde/invalid-record.ts';
-import { Interrupted } from './handler-calls.ts';
+import { Interrupted } from './handlers/handler-calls.ts';
 import { messageOf, type Message, type RecordSource } from './message.ts';
 
 type AnyMessage = Message<unknown, unknown>;

@@ -3,7 +3,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { Deadlines } from '@tidelog/base';
 import { jobHeaderOf, JobOutcome, maxProgressBytes, type BatchRecord, type JobReport } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
-import { Interrupted } from '../consumer/handler-calls.ts';
+import { Interrupted } from '../consumer/handlers/handler-calls.ts';
 import { recordSourceOf, type RecordSource } from '../consumer/message.ts';
 import { DeserializationError, RecordDecoder } from '../consumer/record-decoder.ts';
 import { isCausedByClose, KafkaError } from '../kafka-error.ts';

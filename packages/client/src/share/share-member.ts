@@ -8,7 +8,7 @@ import { randomUuid, type Millis, type Uuid } from '@tidelog/base';
 import { ShareGroupHeartbeat } from '@tidelog/protocol';
 import { untilStalled } from '../cluster/close-timeout.ts';
 import { within } from '../cluster/retry-deadline.ts';
-import { ConsumerSession } from '../consumer/consumer-session.ts';
+import { ConsumerSession } from '../consumer/group/consumer-session.ts';
 import { assignmentOf, pairsOf, without, type Assignment } from '../consumer/core/assignment.ts';
 import { healthOf } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';

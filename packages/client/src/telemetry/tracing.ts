@@ -1,6 +1,6 @@
 /** Connects sends and handlers to the spans of the `tracing` option. */
 import { bindCallbacks } from '../async-context.ts';
-import type { HandlerCall, HandlerContext } from '../consumer/handler-calls.ts';
+import type { HandlerCall, HandlerContext } from '../consumer/handlers/handler-calls.ts';
 import type { MessageBatch } from '../consumer/message-batch.ts';
 import type { Message } from '../consumer/message.ts';
 import type { RecordReceipt } from '../producer/topic-appender.ts';

@@ -2,8 +2,8 @@
 import { handler } from '@tidelog/net';
 import { CreateAcls, DeleteAcls, DescribeAcls } from '@tidelog/protocol';
 import { describeAclsResponse, rejectAclRequest } from '@tidelog/security';
-import { decideCreateAcls, type CreateAclsResponse } from '../core/decisions/create-acls.ts';
-import { decideDeleteAcls, type DeleteAclsResponse } from '../core/decisions/delete-acls.ts';
+import { decideCreateAcls, type CreateAclsResponse } from '../core/decisions/security/create-acls.ts';
+import { decideDeleteAcls, type DeleteAclsResponse } from '../core/decisions/security/delete-acls.ts';
 import { pipelined, type ControllerDeps } from './controller-deps.ts';
 
 export const describeAcls = handler(

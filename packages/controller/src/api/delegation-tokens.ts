@@ -19,7 +19,7 @@ import {
   decideRenewDelegationToken,
   type Expiry,
   type TokenChange,
-} from '../core/decisions/delegation-tokens.ts';
+} from '../core/decisions/security/delegation-tokens.ts';
 import { pipelined, writeInOrder, type ControllerDeps } from './controller-deps.ts';
 
 type CreateResponse = ResponseInputOf<typeof CreateDelegationToken>;

@@ -1,9 +1,9 @@
 /** Handles the requests with which nodes register and brokers keep their sessions alive. */
 import { handler, type RequestContext } from '@tidelog/net';
 import { BrokerHeartbeat, BrokerRegistration, ControllerRegistration, errorName } from '@tidelog/protocol';
-import { decideBrokerHeartbeat } from '../core/decisions/broker-heartbeat.ts';
-import { decideRegisterBroker, isRolledBack } from '../core/decisions/register-broker.ts';
-import { decideRegisterController } from '../core/decisions/register-controller.ts';
+import { decideBrokerHeartbeat } from '../core/decisions/nodes/broker-heartbeat.ts';
+import { decideRegisterBroker, isRolledBack } from '../core/decisions/nodes/register-broker.ts';
+import { decideRegisterController } from '../core/decisions/nodes/register-controller.ts';
 import { withRemoteStorageEnabled } from '../core/remote-storage-feature.ts';
 import { pipelined, voterIdsOf, writeFor, type ControllerDeps, type DecisionMaker } from './controller-deps.ts';
 

@@ -18,7 +18,7 @@ import {
 } from '@tidelog/metadata';
 import { MetadataUsage } from './metadata-limits.ts';
 import { PartitionIndex } from './partition-index.ts';
-import { TopicCollisions } from './topic-names.ts';
+import { TopicCollisions } from './topics/topic-names.ts';
 
 /** Records that have been validated against the latest image but not yet applied to it. */
 export interface Prepared {

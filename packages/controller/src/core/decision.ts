@@ -10,7 +10,7 @@ import type { MetadataBudget } from './metadata-limits.ts';
 import type { PartitionIndex } from './partition-index.ts';
 import type { PeriodicTask } from './periodic-work.ts';
 import type { MaybeRejection } from './rejection.ts';
-import type { TopicCollisions } from './topic-names.ts';
+import type { TopicCollisions } from './topics/topic-names.ts';
 
 /** The controller state that a decision can read. */
 export interface DecisionContext {

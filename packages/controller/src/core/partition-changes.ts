@@ -17,7 +17,7 @@ import { isReplicaUncordoned } from './cordoned-directories.ts';
 import { changesPerBatch, type DecisionContext } from './decision.ts';
 import { without } from './lists.ts';
 import { LeaderRank, noLeader, planPartitionChange, type Election, type PartitionTarget } from './partition-change.ts';
-import { minInSyncReplicas, uncleanElectionEnabled } from './topic-settings.ts';
+import { minInSyncReplicas, uncleanElectionEnabled } from './topics/topic-settings.ts';
 
 /** Broker state changes that are part of the current decision and are not in the metadata image yet. */
 interface BrokerOverride {

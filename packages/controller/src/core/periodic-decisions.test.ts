@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CoreHarness, noFaults } from '../testing/core-harness.ts';
-import { decideBrokerHeartbeat } from './decisions/broker-heartbeat.ts';
+import { decideBrokerHeartbeat } from './decisions/nodes/broker-heartbeat.ts';
 import { decideMissingLeaders } from './periodic-decisions.ts';
 
 test('the periodic check elects the remaining leaders if unfencing was only partly committed', () => {

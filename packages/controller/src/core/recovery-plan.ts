@@ -17,7 +17,7 @@ import {
 } from '@tidelog/metadata';
 import { without } from './lists.ts';
 import { noLeader } from './partition-change.ts';
-import { raiseSchemaIdFloor } from './schema-registry-rules.ts';
+import { raiseSchemaIdFloor } from './topics/schema-registry-rules.ts';
 
 const skippedEpochs = 1000;
 const skippedProducerIds = 1_000_000;

@@ -12,7 +12,7 @@ import {
 } from '@tidelog/metadata';
 import type { Decision, DecisionContext } from './decision.ts';
 import { managedFeatures } from './supported-features.ts';
-import { isTopicTiered, planTieringDisabled, tieringKey, topicsToTier } from './tiering-rules.ts';
+import { isTopicTiered, planTieringDisabled, tieringKey, topicsToTier } from './topics/tiering-rules.ts';
 
 /** Adds the feature level to the decision for a registration, if every broker and controller now supports it. */
 export function withRemoteStorageEnabled<D extends Decision<unknown>>(

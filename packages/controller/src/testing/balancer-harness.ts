@@ -8,7 +8,7 @@ import { isReassigning, type PartitionImage, type TopicImage } from '@tidelog/me
 import { Balancer } from '../core/balancer/balancer.ts';
 import { withRequest, type AlterBalancerRequest } from '../core/balancer/intentions.ts';
 import { decideAlterBalancer } from '../core/decisions/alter-balancer.ts';
-import { decideFenceStaleBroker } from '../core/decisions/fence-stale-brokers.ts';
+import { decideFenceStaleBroker } from '../core/decisions/nodes/fence-stale-brokers.ts';
 import { planChange } from '../core/partition-changes.ts';
 import { CoreHarness, type NewTopic } from './core-harness.ts';
 import { checkImage } from './partition-invariants.ts';

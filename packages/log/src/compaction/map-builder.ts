@@ -7,7 +7,7 @@ import { readMarker } from '../core/admission.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
 import { KeyCollector, KeyMap } from '../core/compaction/key-map.ts';
-import type { AbortedEntry } from '../core/transaction-index.ts';
+import type { AbortedEntry } from '../core/producers/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
 import { payloadOf } from './batch-payload.ts';

@@ -29,7 +29,7 @@ import {
 } from '@tidelog/protocol';
 import type { LogConfig } from './log-config.ts';
 import type { AppendOptions, RecompressedRecords, RecordError, Rejected } from './outcomes.ts';
-import type { TransactionMarker } from './producer-entry.ts';
+import type { TransactionMarker } from './producers/producer-entry.ts';
 
 /** A validated batch with its final offsets. */
 export interface AdmittedBatch {

@@ -1,6 +1,6 @@
 /** Decides when to roll a new active segment. */
 import type { LogConfig } from './log-config.ts';
-import { entryBytes } from './producer-snapshot.ts';
+import { entryBytes } from './producers/producer-snapshot.ts';
 
 const int32Max = 0x7fff_ffff;
 /** A snapshot of fewer producers never delays a roll. */

@@ -1,7 +1,7 @@
 import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { appendBatch, lastSequenceOf, noBatches } from '../core/producer-entry.ts';
-import { snapshotEntries } from '../core/producer-snapshot.ts';
+import { appendBatch, lastSequenceOf, noBatches } from '../core/producers/producer-entry.ts';
+import { snapshotEntries } from '../core/producers/producer-snapshot.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import { offsetName } from '../core/segment-names.ts';
 import { LogFixture, topicId, type FixtureOptions } from '../testing/log-fixture.ts';

@@ -1,9 +1,9 @@
 /** Saves producer state snapshots, and rebuilds the state from the latest valid snapshot and the batches after it. */
 import { Scheduler } from '@tidelog/base';
 import { readMarker } from '../core/admission.ts';
-import type { ProducerEntry } from '../core/producer-entry.ts';
-import { SnapshotEncoder, snapshotEntries } from '../core/producer-snapshot.ts';
-import { Producers, type EndedTransaction } from '../core/producers.ts';
+import type { ProducerEntry } from '../core/producers/producer-entry.ts';
+import { SnapshotEncoder, snapshotEntries } from '../core/producers/producer-snapshot.ts';
+import { Producers, type EndedTransaction } from '../core/producers/producers.ts';
 import { offsetName, suffixes } from '../core/segment-names.ts';
 import { scanSegment, type ScannedBatch } from '../segment/segment-scan.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';

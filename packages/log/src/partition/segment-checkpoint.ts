@@ -15,8 +15,8 @@ import { isMissing } from '../segment/segment.ts';
 import { toOfflineError } from '../shared/directory-health.ts';
 import { LogOfflineError } from '../shared/log-offline-error.ts';
 import type { LogState } from './log-state.ts';
-import type { LogSyncer } from './log-syncer.ts';
-import type { LogWriter } from './log-writer.ts';
+import type { LogSyncer } from './write/log-syncer.ts';
+import type { LogWriter } from './write/log-writer.ts';
 import { listSnapshots } from './segment-files.ts';
 
 /** A checkpoint takes several syncs, which is not worthwhile for less data than this. */

@@ -7,10 +7,10 @@ import { Chunks, type Disk } from '@tidelog/base';
 import { readBatchHeader, recordsOf, verifyCrc, type BatchHeader, type Record } from '@tidelog/protocol';
 import { decodeEpochs, decodePartitionMetadata } from '../core/checkpoint-text.ts';
 import type { EpochStart } from '../core/leader-epochs.ts';
-import { batchAt, batchCountOf, type CachedBatch, type ProducerEntry } from '../core/producer-entry.ts';
-import { decodeSnapshot } from '../core/producer-snapshot.ts';
+import { batchAt, batchCountOf, type CachedBatch, type ProducerEntry } from '../core/producers/producer-entry.ts';
+import { decodeSnapshot } from '../core/producers/producer-snapshot.ts';
 import { parseFileName, suffixes } from '../core/segment-names.ts';
-import { decodeAborted, type AbortedEntry } from '../core/transaction-index.ts';
+import { decodeAborted, type AbortedEntry } from '../core/producers/transaction-index.ts';
 
 export interface DumpedBatch {
   readonly header: BatchHeader;

@@ -12,7 +12,7 @@ import {
   writeAborted,
   type AbortedEntry,
   type OffsetRange,
-} from '../core/transaction-index.ts';
+} from '../core/producers/transaction-index.ts';
 import type { FileQueue } from './file-queue.ts';
 import { spillEntries } from './index-file.ts';
 

@@ -1,7 +1,7 @@
 /** The resources and settings that all logs of a store share. */
 import type { Logger, StateLimit, World } from '@tidelog/base';
-import type { ProducerBudget } from '../core/producer-budget.ts';
-import type { ProducerLimit } from '../core/producer-limit.ts';
+import type { ProducerBudget } from '../core/producers/producer-budget.ts';
+import type { ProducerLimit } from '../core/producers/producer-limit.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';
 import type { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import type { TailCacheBudget } from '../memory/tail-cache.ts';

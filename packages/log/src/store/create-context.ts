@@ -1,7 +1,7 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
 import { monitoredLimit, noMetrics, Scheduler, type StateLimit, type Steps } from '@tidelog/base';
 import { defaultSettings } from '@tidelog/config';
-import { ProducerBudget } from '../core/producer-budget.ts';
+import { ProducerBudget } from '../core/producers/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
 import { TailCacheBudget } from '../memory/tail-cache.ts';

@@ -13,8 +13,8 @@ import {
   partitionMetadataFileName,
   type MoveDirectory,
 } from '../core/segment-names.ts';
-import { loadLog } from '../partition/log-loader.ts';
-import { completeSalvage, salvagedName } from '../partition/log-salvage.ts';
+import { loadLog } from '../partition/recovery/log-loader.ts';
+import { completeSalvage, salvagedName } from '../partition/recovery/log-salvage.ts';
 import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';

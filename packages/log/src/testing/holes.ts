@@ -1,4 +1,4 @@
-import type { LogLosses } from '../partition/log-losses.ts';
+import type { LogLosses } from '../partition/recovery/log-losses.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
 
 /** Records the offsets in [from, to) as lost, as the loader does when a segment file is missing. */

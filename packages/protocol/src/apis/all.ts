@@ -3,15 +3,15 @@ import { assert } from '@tidelog/base';
 import * as messages from '../messages.ts';
 import type { Api } from '../schema/api.ts';
 import type { Message } from '../schema/message.ts';
-import { AcceptLoss, CommitLoss } from './accept-loss.ts';
-import { AlterLogPointers } from './alter-log-pointers.ts';
-import { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './backup.ts';
-import { AlterBalancer, DescribeBalancer } from './balancer.ts';
-import { ConditionalAppend } from './conditional-append.ts';
-import { DescribeNode } from './describe-node.ts';
-import { DescribeRecordAges } from './describe-record-ages.ts';
-import { jobQueueApis } from './job-queues.ts';
-import { ProbeBroker } from './probe-broker.ts';
+import { AcceptLoss, CommitLoss } from './extensions/accept-loss.ts';
+import { AlterLogPointers } from './extensions/alter-log-pointers.ts';
+import { BackupRound, PromoteCluster, ResolveTransactions, RestoreTopic } from './extensions/backup.ts';
+import { AlterBalancer, DescribeBalancer } from './extensions/balancer.ts';
+import { ConditionalAppend } from './extensions/conditional-append.ts';
+import { DescribeNode } from './extensions/describe-node.ts';
+import { DescribeRecordAges } from './extensions/describe-record-ages.ts';
+import { jobQueueApis } from './extensions/job-queues.ts';
+import { ProbeBroker } from './extensions/probe-broker.ts';
 
 /** The APIs of Kafka 4.4 that Tidelog serves, sorted by API key. Kafka removed keys 4 to 7 with ZooKeeper. */
 export const apis: readonly Api[] = Object.values<Api | Message>(messages)

@@ -7,8 +7,8 @@
  */
 import { assert, Chunks, must } from '@tidelog/base';
 import { attributeBits, batchHeaderLength, readBatchHeader, type TimestampType } from './batch-header.ts';
-import { codecId, type Codec } from './codec.ts';
-import { compress, compressAsync } from './compression.ts';
+import { codecId, type Codec } from './compression/codec.ts';
+import { compress, compressAsync } from './compression/compression.ts';
 import { writeBatchHeader } from './write-header.ts';
 import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts';
 

@@ -11,7 +11,7 @@
  * validation rejects.
  */
 import type { Chunks } from '@tidelog/base';
-import { codecOf, type Codec } from './codec.ts';
+import { codecOf, type Codec } from './compression/codec.ts';
 
 export const batchHeaderLength = 61;
 /** The size of the `baseOffset` and `batchLength` fields, which `batchLength` does not include. */

@@ -5,15 +5,15 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode, errorName, ProtocolError } from '../errors.ts';
 import { buildBatch, type BatchInput } from './batch-builder.ts';
 import { batchHeaderLength, readBatchHeader } from './batch-header.ts';
-import { codecId, type Codec } from './codec.ts';
-import { compress, decompress, decompressAsync, decompressInSteps } from './compression.ts';
+import { codecId, type Codec } from './compression/codec.ts';
+import { compress, decompress, decompressAsync, decompressInSteps } from './compression/compression.ts';
 import { buildEndTxnMarker } from './control-records.ts';
 import { recordsOf } from './records-of.ts';
 import { splitAt, forged, inPieces, randomBatch } from './testing/random-batches.ts';
 import { validateClientFrame, validateClientHeader } from './validate-header.ts';
 import { validateRecords, validateRecordsInSteps, type RecordErrors } from './validate-records.ts';
 import { writeVarint } from './varint.ts';
-import { xxhash32 } from './xxhash32.ts';
+import { xxhash32 } from './compression/xxhash32.ts';
 
 const record = (text: string) => ({ key: Buffer.from(text), value: Buffer.from('value'), timestamp: 10_000 });
 const good = buildBatch({ records: [record('a'), record('b'), record('c')] });

@@ -7,7 +7,7 @@ import type { Chunks, Steps } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { lazyArray } from '../schema/lazy-list.ts';
 import { batchHeaderLength, readBatchHeader, type BatchHeader } from './batch-header.ts';
-import { decompress, decompressInSteps } from './compression.ts';
+import { decompress, decompressInSteps } from './compression/compression.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { readVarint, type VarintCursor } from './varint.ts';
 

@@ -8,9 +8,9 @@
 import { Chunks, must, runSteps, type Steps } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
 import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
-import { isTooLarge } from './compression-errors.ts';
-import { findZstdFramingError, findZstdSizeMismatch } from './compression-zstd.ts';
-import { decompressInSteps } from './compression.ts';
+import { isTooLarge } from './compression/compression-errors.ts';
+import { findZstdFramingError, findZstdSizeMismatch } from './compression/compression-zstd.ts';
+import { decompressInSteps } from './compression/compression.ts';
 import { PieceCursor } from './piece-cursor.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { newRecordWalk, walkRecords, walkRecordsInSteps, type RecordWalk } from './record-walk.ts';

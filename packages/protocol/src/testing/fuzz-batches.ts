@@ -11,7 +11,7 @@ import { ErrorCode, ProtocolError } from '../errors.ts';
 import { buildBatch } from '../records/batch-builder.ts';
 import { BatchHeader, batchHeaderLength, crcStart, readBatchHeader } from '../records/batch-header.ts';
 import { batchesOf } from '../records/batches-of.ts';
-import { compress } from '../records/compression.ts';
+import { compress } from '../records/compression/compression.ts';
 import { verifyCrc } from '../records/patch-batch.ts';
 import { recordsOf } from '../records/records-of.ts';
 import { randomBatch } from '../records/testing/random-batches.ts';

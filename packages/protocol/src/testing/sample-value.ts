@@ -4,8 +4,8 @@
  */
 import { Chunks, must, SeededRandom, uuidFromBytes } from '@tidelog/base';
 import { apis } from '../apis/all.ts';
-import { ConditionalAppend } from '../apis/conditional-append.ts';
-import { jobQueueApis } from '../apis/job-queues.ts';
+import { ConditionalAppend } from '../apis/extensions/conditional-append.ts';
+import { jobQueueApis } from '../apis/extensions/job-queues.ts';
 import * as messages from '../messages.ts';
 import { defaultOf } from '../schema/codec.ts';
 import { Message } from '../schema/message.ts';

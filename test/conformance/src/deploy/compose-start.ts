@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage, must } from '@tidelog/base';
 import { buildSync } from 'esbuild';
 import { composeServices, type ComposeService } from './compose-services.ts';
-import { createSecrets } from '../support/compose-secrets.ts';
+import { createSecrets } from '../support/deploy/compose-secrets.ts';
 
 const waitTimeoutMs = 300_000;
 const [, , image = 'tidelog:local', part = ''] = process.argv;

@@ -4,7 +4,7 @@
  */
 import { Kafka } from '@tidelog/client';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { requireDocker, trustProxyInBuilds } from '../support/docker.ts';
+import { requireDocker, trustProxyInBuilds } from '../support/deploy/docker.ts';
 import { codeBlocks, runSection, runShell, type ShellOptions } from '../support/documented-commands.ts';
 import { numbersBy, numbersIn, SteadyWriter } from '../support/steady-writer.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';

@@ -11,7 +11,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { codeBlocks } from '../support/documented-commands.ts';
 import { requireTools } from '../support/requirements.ts';
 import { runProgram } from '../support/run-program.ts';
-import { clusterDns, podAddress, StatefulSetPods, type Manifest } from '../support/statefulset-pods.ts';
+import { clusterDns, podAddress, StatefulSetPods, type Manifest } from '../support/deploy/statefulset-pods.ts';
 import { pollOptions } from '../support/timeouts.ts';
 
 const chart = join(repositoryRoot, 'deploy/helm/tidelog');

@@ -38,8 +38,8 @@ interface Explorer {
 
 const modelTests = [
   'packages/raft/src/core/raft-core.test.ts',
-  'packages/log/src/partition/log-model.test.ts',
-  'packages/log/src/partition/log-fault-model.test.ts',
+  'packages/log/src/partition/partition-log.model.test.ts',
+  'packages/log/src/partition/partition-log.fault-model.test.ts',
   'packages/log/src/compaction/compaction-model.test.ts',
   'packages/broker/src/replication/core/invariants.test.ts',
   'packages/coordinator/src/group/core/group-random.test.ts',

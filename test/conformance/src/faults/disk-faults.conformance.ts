@@ -23,7 +23,7 @@ import {
 } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { suspiciousLines } from '../support/broker-health.ts';
-import { Canary } from '../support/canary.ts';
+import { Canary } from '../support/attacks/canary.ts';
 import { RawClient } from '../support/raw-client.ts';
 import { requireThat } from '../support/requirements.ts';
 import { startCluster } from '../support/start-cluster.ts';

@@ -17,7 +17,7 @@ import {
   type Field,
 } from '@tidelog/protocol';
 import { requestFrame } from '../support/raw-client.ts';
-import { arrayPaths, filling, shapedRequest, type Scalars, type ServedApi } from '../support/request-shapes.ts';
+import { arrayPaths, filling, shapedRequest, type Scalars, type ServedApi } from '../support/attacks/request-shapes.ts';
 import { maxElements, type Listener, type User } from './extreme-target.ts';
 
 export interface ExtremeRequest {

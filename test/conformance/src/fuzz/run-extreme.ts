@@ -3,7 +3,7 @@
  * exits, logs a stack trace, or spends more than 250 ms of CPU time in one event loop iteration.
  */
 import { peakMebibytes, retainedMebibytes } from '../support/broker-health.ts';
-import { servedApis, type ServedApi } from '../support/request-shapes.ts';
+import { servedApis, type ServedApi } from '../support/attacks/request-shapes.ts';
 import { extremeRequest, type ExtremeRequest } from './extreme-requests.ts';
 import { ExtremeTarget, type Listener } from './extreme-target.ts';
 

@@ -13,7 +13,7 @@ import {
   unexpectedFiles,
   suspiciousLines,
 } from '../support/broker-health.ts';
-import { Canary } from '../support/canary.ts';
+import { Canary } from '../support/attacks/canary.ts';
 import { startCluster } from '../support/start-cluster.ts';
 import { SocketWalks } from './socket-walks.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { toolPath } from '@tidelog/harness';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { requireDocker, trustProxyInBuilds } from '../support/docker.ts';
+import { requireDocker, trustProxyInBuilds } from '../support/deploy/docker.ts';
 import { runShell } from '../support/documented-commands.ts';
 import { requireTools } from '../support/requirements.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';

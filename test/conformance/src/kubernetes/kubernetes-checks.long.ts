@@ -1,6 +1,6 @@
 /** Makes an operator's mistakes on a real Kubernetes cluster, and expects the chart to contain them. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { KubernetesRelease, poll, requireKubernetes } from '../support/deploy/kubernetes-release.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';
 
 describe('a release with three nodes', requireKubernetes, () => {

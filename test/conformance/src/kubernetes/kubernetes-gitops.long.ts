@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { startLoad } from '../support/kubernetes-load.ts';
-import { KubernetesRelease, requireKubernetes } from '../support/kubernetes-release.ts';
+import { startLoad } from '../support/deploy/kubernetes-load.ts';
+import { KubernetesRelease, requireKubernetes } from '../support/deploy/kubernetes-release.ts';
 
 const template = 'helm template tidelog deploy/helm/tidelog -n streaming -f values.yaml';
 

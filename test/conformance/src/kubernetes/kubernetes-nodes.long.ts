@@ -1,8 +1,8 @@
 /** Drains and kills the Kubernetes nodes under a release of the Helm chart. */
 import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { startLoad } from '../support/kubernetes-load.ts';
-import { KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { startLoad } from '../support/deploy/kubernetes-load.ts';
+import { KubernetesRelease, poll, requireKubernetes } from '../support/deploy/kubernetes-release.ts';
 import { requireThat } from '../support/requirements.ts';
 
 /** Commands that take the name of a Kubernetes node as their last argument. */

@@ -1,8 +1,8 @@
 /** Follows the disaster recovery procedures of the Helm chart's README on a real Kubernetes cluster. */
 import { toolPath } from '@tidelog/harness';
 import { expect, test } from 'vitest';
-import { startLoad } from '../support/kubernetes-load.ts';
-import { image, KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { startLoad } from '../support/deploy/kubernetes-load.ts';
+import { image, KubernetesRelease, poll, requireKubernetes } from '../support/deploy/kubernetes-release.ts';
 import { requireTools } from '../support/requirements.ts';
 
 const credentials = '--from-literal AWS_ACCESS_KEY_ID=key --from-literal AWS_SECRET_ACCESS_KEY=secret';

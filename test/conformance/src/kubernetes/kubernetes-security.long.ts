@@ -1,7 +1,7 @@
 /** Follows the security procedures of the Helm chart's README on a real Kubernetes cluster. */
 import { expect, test } from 'vitest';
-import { startLoad } from '../support/kubernetes-load.ts';
-import { KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { startLoad } from '../support/deploy/kubernetes-load.ts';
+import { KubernetesRelease, poll, requireKubernetes } from '../support/deploy/kubernetes-release.ts';
 
 const pods = ['tidelog-0', 'tidelog-1', 'tidelog-2'];
 

@@ -1,7 +1,13 @@
 /** Upgrades healthy and broken releases of the Helm chart on a real Kubernetes cluster. */
 import { expect, test } from 'vitest';
-import { startLoad } from '../support/kubernetes-load.ts';
-import { image, imageValues, KubernetesRelease, poll, requireKubernetes } from '../support/kubernetes-release.ts';
+import { startLoad } from '../support/deploy/kubernetes-load.ts';
+import {
+  image,
+  imageValues,
+  KubernetesRelease,
+  poll,
+  requireKubernetes,
+} from '../support/deploy/kubernetes-release.ts';
 import { requireThat } from '../support/requirements.ts';
 
 const otherImage = process.env['TIDELOG_KUBERNETES_OTHER_IMAGE'] ?? '';

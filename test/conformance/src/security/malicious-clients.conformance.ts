@@ -10,7 +10,7 @@ import { Chunks, SeededRandom } from '@tidelog/base';
 import { apis, ApiVersions, buildBatch, Fetch, Metadata, Produce } from '@tidelog/protocol';
 import { sampleValue } from '@tidelog/protocol/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { AttackTarget } from '../support/attack-target.ts';
+import { AttackTarget } from '../support/attacks/attack-target.ts';
 import { framed, requestFrame, type RawClient } from '../support/raw-client.ts';
 import { pollOptions } from '../support/timeouts.ts';
 

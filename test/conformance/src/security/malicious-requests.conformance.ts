@@ -27,7 +27,7 @@ import {
 } from '@tidelog/protocol';
 import { sampleValue } from '@tidelog/protocol/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { AttackTarget } from '../support/attack-target.ts';
+import { AttackTarget } from '../support/attacks/attack-target.ts';
 import { requestFrame, type RawClient } from '../support/raw-client.ts';
 import { scaled } from '../support/scale.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';

@@ -7,7 +7,7 @@ import type { ProcessCluster } from '@tidelog/harness';
 import { DefaultPrincipalData, DescribeGroups, Envelope, ErrorCode, errorName, Produce } from '@tidelog/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { RawClient, requestFrame } from '../support/raw-client.ts';
-import { arrayPaths, filling, servedApis, shapedRequest } from '../support/request-shapes.ts';
+import { arrayPaths, filling, servedApis, shapedRequest } from '../support/attacks/request-shapes.ts';
 import { scaled } from '../support/scale.ts';
 import { startCluster } from '../support/start-cluster.ts';
 

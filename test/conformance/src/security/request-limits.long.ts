@@ -20,7 +20,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ExtremeTarget, maxElements } from '../fuzz/extreme-target.ts';
 import { peakMebibytes, retainedMebibytes } from '../support/broker-health.ts';
 import { decodeResponse, requestFrame } from '../support/raw-client.ts';
-import { arrayPaths, filling, servedApis, shapedRequest } from '../support/request-shapes.ts';
+import { arrayPaths, filling, servedApis, shapedRequest } from '../support/attacks/request-shapes.ts';
 import { pollOptions } from '../support/timeouts.ts';
 
 let target: ExtremeTarget;

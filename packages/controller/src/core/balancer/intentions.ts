@@ -13,8 +13,8 @@ import { cordonedKey, hasCordonConfig, isBrokerCordoned } from '../cordoned-dire
 import type { DecisionContext } from '../decision.ts';
 import { without } from '../lists.ts';
 import { rejection, type MaybeRejection } from '../rejection.ts';
-import { checkReplicationPolicy } from '../topic-policy.ts';
-import { minInSyncReplicas, minInSyncReplicasKey } from '../topic-settings.ts';
+import { checkReplicationPolicy } from '../topics/topic-policy.ts';
+import { minInSyncReplicas, minInSyncReplicasKey } from '../topics/topic-settings.ts';
 
 export type AlterBalancerRequest = RequestOf<typeof AlterBalancer>;
 

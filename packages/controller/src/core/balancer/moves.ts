@@ -17,7 +17,7 @@ import { isReservedDirectory } from '../directories.ts';
 import { without } from '../lists.ts';
 import { noLeader, type PartitionTarget } from '../partition-change.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
-import { minInSyncReplicas } from '../topic-settings.ts';
+import { minInSyncReplicas } from '../topics/topic-settings.ts';
 import { causeOf, diskLimits, rebalanceOf, storedCauses } from './causes.ts';
 import type { PartitionToPlan } from './plan-input.ts';
 

@@ -18,7 +18,7 @@ import { duplicatesOf, mapEach } from '../lists.ts';
 import { checkListElements } from '../metadata-limits.ts';
 import { planChange, topicsOf } from '../partition-changes.ts';
 import { rejection } from '../rejection.ts';
-import { minInSyncReplicas, minInSyncReplicasKey } from '../topic-settings.ts';
+import { minInSyncReplicas, minInSyncReplicasKey } from '../topics/topic-settings.ts';
 
 export type AlterConfigsResponse = ResponseInputOf<typeof AlterConfigs>;
 

@@ -17,7 +17,7 @@ import { withRemoteStorageEnabled } from '../remote-storage-feature.ts';
 import { managedFeatures } from '../supported-features.ts';
 import { decideAlterConfigs } from './alter-configs.ts';
 import { decideAlterLogPointers } from './alter-log-pointers.ts';
-import { decideRegisterController } from './register-controller.ts';
+import { decideRegisterController } from './nodes/register-controller.ts';
 import { decideUpdateFeatures } from './update-features.ts';
 
 const olderFeatures = baseFeatures;

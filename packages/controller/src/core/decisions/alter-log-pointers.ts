@@ -19,7 +19,7 @@ import {
 import { ErrorCode, type AlterLogPointers, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
-import { isTopicTiered } from '../tiering-rules.ts';
+import { isTopicTiered } from '../topics/tiering-rules.ts';
 
 type AlterLogPointersRequest = RequestOf<typeof AlterLogPointers>;
 type PointerChange = AlterLogPointersRequest['partitions'][number];

@@ -3,7 +3,7 @@ import { ConfigResourceType } from '@tidelog/config';
 import { elrFeature, type MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { managedFeatures } from '../supported-features.ts';
-import { minInSyncReplicasKey } from '../topic-settings.ts';
+import { minInSyncReplicasKey } from '../topics/topic-settings.ts';
 
 /** The Raft layer stores this feature's level in its own control records. */
 const quorumFeature = 'kraft.version';

@@ -4,10 +4,10 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { managedFeatures } from '../supported-features.ts';
 import { decideAllocateProducerIds } from './allocate-producer-ids.ts';
-import { decideAlterClientQuotas } from './alter-client-quotas.ts';
+import { decideAlterClientQuotas } from './security/alter-client-quotas.ts';
 import { decideBootstrap } from './bootstrap.ts';
-import { decideRegisterController } from './register-controller.ts';
-import { decideUnregisterBroker } from './unregister-broker.ts';
+import { decideRegisterController } from './nodes/register-controller.ts';
+import { decideUnregisterBroker } from './nodes/unregister-broker.ts';
 import { decideUpdateFeatures } from './update-features.ts';
 
 function cluster(): CoreHarness {

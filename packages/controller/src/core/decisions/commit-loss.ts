@@ -8,7 +8,7 @@ import { ErrorCode, type CommitLoss, type RequestOf, type ResponseInputOf } from
 import { checkBrokerEpoch } from '../broker-epoch.ts';
 import type { Decision, DecisionContext } from '../decision.ts';
 import { noLeader } from '../partition-change.ts';
-import { minInSyncReplicas } from '../topic-settings.ts';
+import { minInSyncReplicas } from '../topics/topic-settings.ts';
 
 const reject = (errorCode: number) => ({ records: [], response: { errorCode } });
 

@@ -12,13 +12,13 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import type { DecisionContext, SteppedDecision } from '../decision.ts';
-import { checkQueuePartitions } from '../job-queue-rules.ts';
+import { checkQueuePartitions } from '../topics/job-queue-rules.ts';
 import { duplicatesOf } from '../lists.ts';
 import { checkAssignment } from '../manual-assignment.ts';
 import { maxPartitionsPerRequest } from '../metadata-limits.ts';
 import { newPartitionRecord } from '../new-partition.ts';
 import { rejection, type MaybeRejection } from '../rejection.ts';
-import { checkPartitionPolicy } from '../topic-policy.ts';
+import { checkPartitionPolicy } from '../topics/topic-policy.ts';
 import { noneActive, placePartitions } from './create-topics.ts';
 
 export type CreatePartitionsRequest = RequestOf<typeof CreatePartitions>;

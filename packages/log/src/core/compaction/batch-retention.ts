@@ -6,8 +6,8 @@
 import type { BatchHeader } from '@tidelog/protocol';
 import type { ExpiryClock } from '../expiry-clock.ts';
 import type { LogConfig } from '../log-config.ts';
-import type { ProducerEntry } from '../producer-entry.ts';
-import { lastOffsetOf } from '../producer-entry.ts';
+import type { ProducerEntry } from '../producers/producer-entry.ts';
+import { lastOffsetOf } from '../producers/producer-entry.ts';
 import type { EpochRange } from '../segment-summary.ts';
 
 /** The last record of a producer, which the cleaner must retain so that the producer state can be rebuilt. */

@@ -6,7 +6,7 @@
  *   no data before the marker ─▶ the marker is removed once its delete horizon has passed
  */
 import type { BatchHeader } from '@tidelog/protocol';
-import type { AbortedEntry } from '../transaction-index.ts';
+import type { AbortedEntry } from '../producers/transaction-index.ts';
 
 interface Aborted {
   readonly entry: AbortedEntry;

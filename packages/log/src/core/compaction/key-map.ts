@@ -6,7 +6,7 @@
  *   slot   hash i32 x 4 | offset - baseOffset + 1, u32 (0: empty)       first probe: (hash[1] ^ hash[3]) / 2^32 * slots
  */
 import { RecordCursor, type BatchHeader } from '@tidelog/protocol';
-import type { OffsetRange } from '../transaction-index.ts';
+import type { OffsetRange } from '../producers/transaction-index.ts';
 import { KeyHash } from './key-hash.ts';
 
 const wordsPerSlot = 5;

@@ -1,0 +1,216 @@
+import { must, randomUuid, SeededRandom } from '@tidelog/base';
+import { ErrorCode } from '@tidelog/protocol';
+import { describe, expect, it } from 'vitest';
+import { CoreHarness } from '../../../testing/core-harness.ts';
+import { brokerReconnectGraceMs } from '../../broker-sessions.ts';
+import { planDirectoriesOffline } from './broker-heartbeat.ts';
+
+describe('BrokerHeartbeat', () => {
+  it('unfences a broker once it has replayed its own registration record', () => {
+    const harness = new CoreHarness();
+    const { brokerEpoch } = harness.register(1);
+    expect(harness.heartbeat(1, { offset: brokerEpoch - 1 })).toMatchObject({ isCaughtUp: false, isFenced: true });
+    expect(harness.heartbeat(1, { offset: brokerEpoch })).toMatchObject({ isCaughtUp: true, isFenced: false });
+  });
+
+  it('keeps a broker fenced if it sets wantFence', () => {
+    const harness = new CoreHarness();
+    harness.register(1);
+    expect(harness.heartbeat(1, { fence: true })).toMatchObject({ isCaughtUp: true, isFenced: true });
+  });
+
+  it('rejects an unregistered broker and a stale broker epoch', () => {
+    const harness = new CoreHarness();
+    harness.register(1);
+    expect(harness.heartbeat(2).errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED);
+    expect(harness.heartbeat(1, { epoch: 999 }).errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH);
+  });
+
+  it('fences a broker whose session expires and elects new leaders for its partitions', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2, 3]);
+    harness.createTopic('t', { assignments: [[1, 2, 3]] });
+    harness.expireSessions(1);
+    expect(harness.state.image.cluster.broker(1)?.fenced).toBe(true);
+    expect(harness.partition('t')).toMatchObject({ isr: [2, 3], leader: 2, leaderEpoch: 1, partitionEpoch: 1 });
+  });
+
+  it('unfences a timed-out broker only after it has replayed the record that fenced it', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    harness.createTopic('t', { assignments: [[1, 2]] });
+    const before = harness.nextOffset - 1;
+    harness.expireSessions(1);
+    const fencedAt = harness.nextOffset - 1;
+    expect(harness.heartbeat(1, { offset: before })).toMatchObject({ isCaughtUp: false, isFenced: true });
+    expect(harness.heartbeat(1, { offset: fencedAt })).toMatchObject({ isCaughtUp: true, isFenced: false });
+  });
+
+  it("after a failover, unfences a broker only once it reaches the new controller's start offset", () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    const before = harness.nextOffset - 1;
+    harness.expireSessions(1);
+    harness.commit();
+    harness.revert();
+    const beganAt = harness.nextOffset - 1;
+    expect(harness.heartbeat(1, { offset: before })).toMatchObject({ isCaughtUp: false, isFenced: true });
+    expect(harness.heartbeat(2, { offset: before })).toMatchObject({ isCaughtUp: false, isFenced: false });
+    expect(harness.heartbeat(1, { offset: beganAt })).toMatchObject({ isCaughtUp: true, isFenced: false });
+  });
+
+  it("shortens a broker's session when it disconnects and restores it on the next heartbeat", () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    harness.sessions.connectionLost(1, 1, harness.now);
+    expect(harness.sessions.nextExpiry()).toBe(harness.now + brokerReconnectGraceMs);
+    harness.heartbeat(1);
+    expect(harness.sessions.nextExpiry()).toBe(harness.now + harness.settings.current['broker.session.timeout.ms']);
+  });
+
+  it('moves leadership from a cordoned directory to another ISR member without changing the ISR', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2, 3]);
+    harness.createTopic('t', { assignments: [[1, 2, 3]] });
+    const fillUp = (id: number, isFull = true): void => {
+      const logDirs = harness.state.image.cluster.broker(id)?.logDirs ?? [];
+      harness.heartbeat(id, { cordonedLogDirs: isFull ? [...logDirs] : [] });
+    };
+    fillUp(2);
+    expect(harness.partition('t')).toMatchObject({ isr: [1, 2, 3], leader: 1 });
+    fillUp(1);
+    expect(harness.partition('t')).toMatchObject({ isr: [1, 2, 3], leader: 3 });
+    // Leadership does not move if every ISR member is cordoned.
+    fillUp(3);
+    fillUp(1);
+    expect(harness.partition('t')).toMatchObject({ isr: [1, 2, 3], leader: 3, leaderEpoch: 1 });
+    fillUp(2, false);
+    fillUp(3);
+    expect(harness.partition('t').leader).toBe(2);
+  });
+
+  it('places new replicas on a cordoned broker only if there are too few other brokers', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2, 3]);
+    const full = harness.state.image.cluster.broker(2)?.logDirs ?? [];
+    harness.heartbeat(2, { cordonedLogDirs: [...full] });
+    harness.createTopic('two', { numPartitions: 6, replicationFactor: 2 });
+    harness.createTopic('three', { numPartitions: 1, replicationFactor: 3 });
+    for (let partition = 0; partition < 6; partition++) {
+      expect(harness.partition('two', partition).replicas).not.toContain(2);
+    }
+    expect(harness.partition('three')).toMatchObject({ isr: expect.arrayContaining([1, 2, 3]) });
+    expect(harness.partition('three').leader).not.toBe(2);
+  });
+
+  it('lets a broker that leads no partitions shut down immediately', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    expect(harness.heartbeat(1, { shutDown: true })).toMatchObject({ shouldShutDown: true, isFenced: true });
+    expect(harness.state.image.cluster.broker(1)).toMatchObject({ fenced: true, inControlledShutdown: true });
+  });
+
+  it('lets a leader shut down only after all active brokers have seen the new leaders', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    harness.createTopic('t', { assignments: [[1, 2]] });
+    const before = harness.nextOffset - 1;
+    expect(harness.heartbeat(1, { shutDown: true })).toMatchObject({ shouldShutDown: false, isFenced: false });
+    expect(harness.state.image.cluster.broker(1)?.inControlledShutdown).toBe(true);
+    expect(harness.partition('t')).toMatchObject({ leader: 2, isr: [2] });
+    harness.heartbeat(2, { offset: before });
+    expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(false);
+    harness.heartbeat(2);
+    expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(true);
+  });
+
+  it('removes a stopping broker from 500 ISRs per heartbeat, and approves shutdown when none is left', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    harness.createTopic('t', { assignments: Array.from({ length: 1800 }, (_, n) => (n % 3 === 0 ? [1, 2] : [2, 1])) });
+    const left = (): number => {
+      const partitions = harness.state.image.topics.get('t')?.partitions.values() ?? [];
+      return [...partitions].filter(({ isr }) => isr.includes(1)).length;
+    };
+    const seen = Array.from({ length: 5 }, () => {
+      const { shouldShutDown } = harness.heartbeat(1, { shutDown: true });
+      harness.heartbeat(2);
+      return [left(), shouldShutDown];
+    });
+    expect(seen).toEqual([
+      [1300, false],
+      [800, false],
+      [300, false],
+      [0, false],
+      [0, true],
+    ]);
+    expect(harness.state.index.leaderships(1)).toBe(0);
+  });
+
+  it('lets a single broker shut down and elects it again after a clean restart', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1]);
+    harness.createTopic('t', { assignments: [[1]] });
+    const previousBrokerEpoch = harness.state.image.cluster.brokerEpoch(1);
+    expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(false);
+    expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(true);
+    expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [], elr: [1], lastKnownElr: [1] });
+    harness.register(1, { previousBrokerEpoch });
+    harness.heartbeat(1);
+    const recovered = { leader: 1, isr: [1], elr: [], lastKnownElr: [], leaderRecoveryState: 0 };
+    expect(harness.partition('t')).toMatchObject(recovered);
+  });
+
+  it('elects the last known leader in RECOVERING state when it restarts after a crash', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1]);
+    harness.createTopic('t', { assignments: [[1]] });
+    harness.sessions.connectionLost(1, 1, harness.now);
+    harness.register(1);
+    expect(harness.partition('t')).toMatchObject({ leader: -1, isr: [], elr: [], lastKnownElr: [1] });
+    harness.heartbeat(1);
+    expect(harness.partition('t')).toMatchObject({ leader: 1, isr: [1], lastKnownElr: [], leaderRecoveryState: 1 });
+  });
+
+  it('elects no leader if the only replica restarts with a different disk', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1]);
+    harness.createTopic('t', { assignments: [[1]] });
+    harness.sessions.connectionLost(1, 1, harness.now);
+    harness.register(1, { logDirs: [randomUuid(new SeededRandom(5))] });
+    harness.heartbeat(1);
+    expect(harness.partition('t').leader).toBe(-1);
+  });
+
+  it('removes replicas in a failed log directory from the ISR', () => {
+    const random = new SeededRandom(3);
+    const good = randomUuid(random);
+    const bad = randomUuid(random);
+    const harness = new CoreHarness();
+    harness.bringUp([1], { logDirs: [bad] });
+    harness.bringUp([2], { logDirs: [good] });
+    harness.createTopic('t', { assignments: [[1, 2]] });
+    harness.heartbeat(1, { offlineLogDirs: [bad] });
+    expect(harness.state.image.cluster.broker(1)).toMatchObject({ fenced: false, logDirs: [] });
+    expect(harness.partition('t')).toMatchObject({ leader: 2, isr: [2] });
+  });
+
+  it('finishes handling a failed log directory if a previous controller wrote only some records', () => {
+    const random = new SeededRandom(3);
+    const good = randomUuid(random);
+    const bad = randomUuid(random);
+    const harness = new CoreHarness();
+    harness.bringUp([1], { logDirs: [bad] });
+    harness.bringUp([2], { logDirs: [good] });
+    harness.createTopic('t', {
+      assignments: [
+        [1, 2],
+        [1, 2],
+      ],
+    });
+    const broker = must(harness.state.image.cluster.broker(1));
+    harness.apply(planDirectoriesOffline(harness.context, broker, [bad]).slice(0, 2));
+    harness.heartbeat(1, { offlineLogDirs: [bad] });
+    expect([0, 1].map((index) => harness.partition('t', index).leader)).toEqual([2, 2]);
+  });
+});

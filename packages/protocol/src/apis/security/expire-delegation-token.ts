@@ -1,0 +1,20 @@
+import { api } from '../../schema/api.ts';
+import { bytes, int16, int32, int64 } from '../../schema/field.ts';
+
+/** Expires a delegation token. */
+// v2  uses the flexible encoding
+export const ExpireDelegationToken = api('ExpireDelegationToken', {
+  key: 40,
+  versions: [1, 2],
+  flexibleSince: 2,
+
+  request: {
+    hmac: bytes(),
+    expiryTimePeriodMs: int64(),
+  },
+  response: {
+    errorCode: int16(),
+    expiryTimestampMs: int64(),
+    throttleTimeMs: int32({ default: 0 }),
+  },
+});
