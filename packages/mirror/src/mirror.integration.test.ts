@@ -13,8 +13,10 @@ import {
 } from './index.ts';
 import { letters } from './testing/test-mirror.ts';
 
-let [from, to] = [] as unknown as [TestCluster, TestCluster];
-let [source, target] = [] as unknown as [Kafka, Kafka];
+let from: TestCluster;
+let to: TestCluster;
+let source: Kafka;
+let target: Kafka;
 beforeAll(async () => {
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
   const settings = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };

@@ -106,7 +106,7 @@ async function lookUp(
   if (log === undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
   const isConsumer = request.replicaId === -1;
   const consumerBound = request.isolationLevel === 1 ? 'lastStableOffset' : 'highWatermark';
-  const bound: ReadBound = !isConsumer ? 'logEnd' : consumerBound;
+  const bound: ReadBound = isConsumer ? consumerBound : 'logEnd';
   const isUnknown = isConsumer && !replica.core.isHighWatermarkCurrent;
   const version = context.apiVersion;
   const unknown = version >= offsetNotAvailableSince ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE;

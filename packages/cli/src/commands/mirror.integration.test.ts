@@ -6,8 +6,10 @@ import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 
-let [from, to] = [] as unknown as [TestCluster, TestCluster];
-let [source, target] = [] as unknown as [Kafka, Kafka];
+let from: TestCluster;
+let to: TestCluster;
+let source: Kafka;
+let target: Kafka;
 beforeAll(async () => {
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
   const settings = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };

@@ -42,8 +42,8 @@ async function nextSteps(kafka: Kafka, drained: readonly number[]): Promise<stri
   return drained.flatMap((id) => {
     if (!brokers.some(({ nodeId }) => nodeId === id)) return `Broker ${id} has no replicas left, and is unregistered.`;
     const directoryId = voters.get(id);
-    const remove =
-      `tidelog cluster quorum remove-controller --controller-id ${id} ` + `--controller-directory-id ${directoryId}`;
+    const voter = `--controller-id ${id} --controller-directory-id ${directoryId}`;
+    const remove = `tidelog cluster quorum remove-controller ${voter}`;
     const isStaticVoter = isStatic && directoryId !== undefined;
     return [
       `Broker ${id} has no replicas left and is cordoned, so it will not be assigned new ones.`,

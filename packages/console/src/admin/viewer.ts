@@ -75,8 +75,8 @@ export class Viewer implements Visibility {
     if (this.#authorizer.authorize(this.#context, operation, resource)) return undefined;
     const option = on === 'CLUSTER' ? '--cluster' : `--${on.toLowerCase().replace('_', '-')} ${shellWord(name)}`;
     const { principal } = this.#context;
-    const command =
-      `tidelog security acls create --allow-principal ${shellWord(principal)} ` + `--operation ${operation} ${option}`;
+    const acl = `--allow-principal ${shellWord(principal)} --operation ${operation} ${option}`;
+    const command = `tidelog security acls create ${acl}`;
     const detail = `${principal} is not authorized. To allow this, run: ${command}`;
     return { title: `${on}_AUTHORIZATION_FAILED`, status: 403, detail };
   }

@@ -31,8 +31,8 @@ export async function findJobs(queue: Queue<Buffer>, search: JobSearch): Promise
     const page = await searchPage(queue, rest, isScan ? scannedPageSize : limit);
     jobs.push(...page.jobs);
     next = page.next;
-    if (isOver?.() === true) break;
-  } while (isScan && next !== undefined && jobs.length < limit);
+    if (!isScan || isOver?.() === true) break;
+  } while (next !== undefined && jobs.length < limit);
   return { jobs, next };
 }
 

@@ -182,7 +182,7 @@ export class ByteReader {
     this.#skipExhaustedPieces();
   }
 
-  /** Advances to the next input buffer without changing the absolute position. Returns false if there is none. */
+  /** Advances to the input buffer with the next byte, if there is one. The absolute position does not change. */
   #skipExhaustedPieces(): void {
     while (this.#at >= this.#end) {
       const next = this.#pieces[this.#piece + 1];
