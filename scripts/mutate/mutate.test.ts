@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatReport } from './report.ts';
-import { select } from './selection.ts';
+import { safetyGroups } from './safety-rules.ts';
+import { select, selectRuns } from './selection.ts';
 
 const file = 'packages/log/src/core/retention.ts';
 const itsTest = 'packages/log/src/core/retention.test.ts';
@@ -23,6 +24,17 @@ test('a folder selects its unit tests, and its sources without tests and fixture
 test('a path without sources, and tests that cannot detect a mutant, are rejected', () => {
   expect(() => select([itsTest], [])).toThrow('matches no source file');
   expect(() => select([file], ['packages/raft'])).toThrow('no unit test of a mutated package');
+});
+
+test('without arguments, every group of safety rules is selected, and no file twice', () => {
+  const runs = selectRuns([], []);
+  expect([...runs.keys()]).toEqual(Object.keys(safetyGroups));
+  const sources = [...runs.values()].flatMap((run) => run.sources);
+  expect(sources.filter((source, index) => sources.indexOf(source) !== index)).toEqual([]);
+});
+
+test('a group and a path run separately', () => {
+  expect([...selectRuns(['replication', file], []).keys()]).toEqual(['replication', 'paths']);
 });
 
 test('the report lists the survivors, and counts uncovered mutants as undetected', () => {

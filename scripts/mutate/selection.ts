@@ -1,6 +1,7 @@
 /** Resolves the arguments of `npm run mutate` to source files and unit tests. */
 import { dirname, relative } from 'node:path';
 import { glob, withSlashes } from '../portable.ts';
+import { safetyGroups } from './safety-rules.ts';
 
 export interface Selection {
   /** The files to mutate, each with an optional range of lines, as in `file.ts:10-20`. */
@@ -10,9 +11,21 @@ export interface Selection {
   readonly packages: readonly string[];
 }
 
+/** Returns one selection for each named group, and one for all other paths. Without arguments, selects every group. */
+export function selectRuns(args: readonly string[], testPaths: readonly string[]): Map<string, Selection> {
+  const runs = new Map<string, Selection>();
+  for (const [name, { folder, sources, tests = [] }] of Object.entries(safetyGroups)) {
+    if (args.length > 0 && !args.includes(name)) continue;
+    const inFolder = (path: string): string => `${folder}/${path}`;
+    runs.set(name, select(sources.map(inFolder), testPaths.length > 0 ? testPaths : tests.map(inFolder)));
+  }
+  const paths = args.filter((argument) => !runs.has(argument));
+  if (paths.length > 0) runs.set('paths', select(paths, testPaths));
+  return runs;
+}
+
 /** Without `testPaths`, selects the unit tests in the folders of the sources. Throws if a path matches nothing. */
 export function select(sourcePaths: readonly string[], testPaths: readonly string[]): Selection {
-  if (sourcePaths.length === 0) throw new Error('Name at least one file or folder to mutate.');
   const sources = sourcePaths.flatMap(sourcesAt);
   const packages = [...new Set(sources.map(packageOf))];
   const tests = (testPaths.length > 0 ? testPaths : sourcePaths.flatMap(foldersOf)).flatMap((path) => {
