@@ -1,5 +1,5 @@
 /**
- * Keeps application code out of other callers' async contexts (see "Async context" in the README).
+ * Keeps application code out of other callers' async contexts (see "Async context" in the client reference).
  *
  * Connections, timers and `endOfTurn` callbacks are shared, so they run in the context of whichever call used them
  * first. Every callback that they can reach must therefore be bound where the application passes it in: a function with

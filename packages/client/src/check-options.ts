@@ -65,7 +65,8 @@ export function checkOptions<Options extends object>(
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || Object.hasOwn(names, name)) continue;
     const meant = closestName(name, Object.keys(names));
-    const advice = meant === undefined ? 'See the README for the supported options' : `Did you mean "${meant}"?`;
+    const advice =
+      meant === undefined ? 'See the type declarations for the supported options' : `Did you mean "${meant}"?`;
     throw new KafkaError('INVALID_ARGUMENT', `Unknown ${what} option "${name}". ${advice}${suffix}`);
   }
 }

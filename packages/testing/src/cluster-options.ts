@@ -36,7 +36,7 @@ export interface ClusterOptions {
   readonly topics?: Readonly<Record<string, TopicOptions>>;
   /**
    * Broker configuration for every node, with Kafka's keys, for example `{ 'num.partitions': 6 }`. These settings
-   * override the kit's defaults, which the README lists. A setting that would have no effect is rejected, and so are
+   * override the kit's defaults, which its reference lists. A setting that would have no effect is rejected, and so are
    * the listeners, roles, voters and IDs, which the kit sets itself.
    *
    * @defaultValue `{}`

@@ -37,7 +37,7 @@ test('the recipe for TLS, SASL and ACLs passes as printed', async () => {
   onTestFinished(() => fs.rmSync(directory, { recursive: true }));
   const { program, args } = tidelogCommand('security', 'certs', 'dev', directory);
   execFileSync(program, args);
-  const code = codeAfter('../README.md', 'TLS, SASL and ACLs');
+  const code = codeAfter('../../../docs/develop/test-kit-reference.md', 'TLS, SASL and ACLs');
   await runTest(code.replaceAll(/'certs\/(.*?)'/g, (_, name: string) => JSON.stringify(join(directory, name))));
 });
 

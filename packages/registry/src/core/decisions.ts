@@ -267,7 +267,8 @@ export function* encodeBatch(
   }
   const check = (user: string, used: number, added: number, limit: number): void => {
     if (isDeleting || added <= 0 || used + added <= limit) return;
-    const fix = 'Delete schemas permanently, or purge deleted ones (docs/develop/schema-registry.md#freeing-capacity)';
+    const fix =
+      'Delete schemas permanently, or purge deleted ones (docs/develop/schema-registry-reference.md#freeing-capacity)';
     fail('NOT_PERMITTED', `${user} would use ${used + added} bytes; the limit is ${limit}. ${fix}`);
   };
   check('the registry', state.bytes(), growth, maxRegistryBytes);

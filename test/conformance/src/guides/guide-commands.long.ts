@@ -14,6 +14,7 @@ import { startCluster } from '../support/start-cluster.ts';
 const cli = 'docs/operate/cli.md';
 const security = 'docs/operate/security.md';
 const schemas = 'docs/develop/schema-registry.md';
+const schemaReference = 'docs/develop/schema-registry-reference.md';
 
 /** Returns the first `sh` block of a section without the lines that match. */
 function commandsExcept(page: string, heading: string, omitted: RegExp): string {
@@ -171,7 +172,9 @@ test('schemas are registered, checked, imported and copied', async () => {
   const [incompatible] = codeBlocks(schemas, 'Checking schemas in CI', 'text');
   await expect(operator.follow(schemas, 'Checking schemas in CI')).rejects.toThrow(incompatible);
   await operator.follow('docs/operate/troubleshooting.md', 'Schema registry errors');
-  expect(await operator.step(schemas, 'curl -X DELETE localhost:8081/schemas/deleted')).toContain('"remaining":0');
+  expect(await operator.step(schemaReference, 'curl -X DELETE localhost:8081/schemas/deleted')).toContain(
+    '"remaining":0',
+  );
   await operator.follow(schemas, 'Migrating from Confluent Schema Registry');
   expect(await operator.run('tidelog schemas get --id 7 --schema-registry http://new:8081')).toContain('long');
 });

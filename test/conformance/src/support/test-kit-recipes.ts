@@ -9,7 +9,7 @@ export type RecipeClient = '@tidelog/client' | 'kafkajs';
 
 const root = resolve(import.meta.dirname, '../../../..');
 const readme = readFileSync(join(root, 'packages/testing/README.md'), 'utf8');
-const section = readme.slice(readme.indexOf('\n## Recipes'), readme.indexOf('\n## Limitations'));
+const section = readme.slice(readme.indexOf('\n## Recipes'));
 const blocks = Array.from(section.matchAll(/```js\n(.*?)```/gs), ([, code = '']) => code);
 const isService = (code: string): boolean => code.includes('export async function startBilling');
 
