@@ -1,6 +1,6 @@
 /**
  * `npm run release`: builds and packs the published packages into release/, and checks their manifests. It does not
- * publish them. See "Releasing" in CONTRIBUTING.md.
+ * publish them. See RELEASING.md.
  */
 import { statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';

@@ -10,7 +10,7 @@ const { TIDELOG_KUBERNETES_KILL_NODE: killNode, TIDELOG_KUBERNETES_START_NODE: s
 const requireDisposableNodes = {
   ...requireThat(
     killNode !== undefined && startNode !== undefined,
-    'set TIDELOG_KUBERNETES_KILL_NODE and TIDELOG_KUBERNETES_START_NODE; see "Kubernetes tests" in CONTRIBUTING.md',
+    'set TIDELOG_KUBERNETES_KILL_NODE and TIDELOG_KUBERNETES_START_NODE; see "Kubernetes tests" in TESTING.md',
   ),
   ...requireKubernetes,
 };

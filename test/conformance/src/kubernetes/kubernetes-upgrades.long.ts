@@ -13,7 +13,7 @@ import { requireThat } from '../support/requirements.ts';
 const otherImage = process.env['TIDELOG_KUBERNETES_OTHER_IMAGE'] ?? '';
 const requireOtherImage = {
   ...requireKubernetes,
-  ...requireThat(otherImage !== '', 'set TIDELOG_KUBERNETES_OTHER_IMAGE; see "Kubernetes tests" in CONTRIBUTING.md'),
+  ...requireThat(otherImage !== '', 'set TIDELOG_KUBERNETES_OTHER_IMAGE; see "Kubernetes tests" in TESTING.md'),
 };
 
 const updaterLog = (release: KubernetesRelease) =>

@@ -27,7 +27,7 @@ export const image: string = process.env['TIDELOG_KUBERNETES_IMAGE'] ?? '';
 export const requireKubernetes: TestOptions = {
   timeout: timeoutMs,
   ...requireTools('helm'),
-  ...requireThat(image !== '', 'set TIDELOG_KUBERNETES_IMAGE; see "Kubernetes tests" in CONTRIBUTING.md'),
+  ...requireThat(image !== '', 'set TIDELOG_KUBERNETES_IMAGE; see "Kubernetes tests" in TESTING.md'),
 };
 
 /** Returns the Helm values that select an image. */
