@@ -3,6 +3,7 @@ import { pause } from '@tidelog/base/testing';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
+import { startOrdersCluster } from '../testing/orders-cluster.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -56,4 +57,13 @@ test('consuming from a deleted offset starts at the log start offset', async () 
   await fill('cut', ['a', 'b', 'c']);
   await kafka.admin.deleteRecords({ cut: { 0: 1 } });
   expect(String(await consumed('cut --partition 0 --from 0 --exit'))).toBe('b\nc\n');
+});
+
+test('consume --from -N prints the last N records of each partition', async () => {
+  const { kafka, run } = await startOrdersCluster();
+  await kafka.producer().send('orders', { value: 'd', partition: 1 });
+  const values = async (options: string): Promise<string[]> =>
+    (await run(`consume orders --exit ${options}`)).split(/\s+/).filter(Boolean).toSorted();
+  expect(await values('--from -2')).toEqual(['b', 'c', 'd']);
+  expect(await values('--from -1 -p 0')).toEqual(['c']);
 });

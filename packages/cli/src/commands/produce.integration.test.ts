@@ -51,9 +51,6 @@ test('the produce command sends records from arguments and files, with keys and 
   await expect(misspelt).rejects.toThrow('read_uncommitted');
   const unknownPartition = runCommand('consume', 'hello', '--partition', '7', '--exit', ...at);
   await expect(unknownPartition).rejects.toThrow('topic hello has no partition 7: its partitions are 0 to 0');
-  vi.mocked(console.log).mockClear();
-  await runCommand('topics', 'delete', 'hello', '--json', ...at);
-  expect(JSON.parse(String(vi.mocked(console.log).mock.lastCall?.[0]))).toEqual({ done: 'Deleted topic hello.' });
 });
 
 test('an unreachable cluster or an unknown topic is reported immediately', async () => {

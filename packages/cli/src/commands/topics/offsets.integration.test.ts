@@ -4,6 +4,7 @@ import { Kafka } from '@tidelog/client';
 import { expect, test, vi } from 'vitest';
 import { translateKafkaTool } from '../../kafka-tools.ts';
 import { FormattedNodes, runCommand } from '../../testing/formatted-nodes.ts';
+import { startOrdersCluster } from '../../testing/orders-cluster.ts';
 
 test('topics offsets, topics delete-records and disks list report and change the state of a topic', async () => {
   await using nodes = await FormattedNodes.create(1);
@@ -47,4 +48,25 @@ test('topics offsets, topics delete-records and disks list report and change the
   });
   const table = await printed('disks', 'list', 'orders', '--partitions');
   expect(String(table[0])).toMatch(/orders-0 +1 +\d+ B +0 +- /);
+});
+
+test('offsets selects partitions by pattern', async () => {
+  const { run } = await startOrdersCluster();
+  expect(await run('topics offsets --topic-partitions ord.*:1-')).toBe('orders:1:0');
+  expect(await run('topics offsets --topic .* --exclude-internal-topics')).toBe('orders:0:3\norders:1:0');
+});
+
+test('offsets prints the error of a partition instead of assuming that it has no leader', async () => {
+  const { kafka, run } = await startOrdersCluster();
+  const acl = { resourceType: 'TOPIC', resourceName: 'orders', principal: 'User:other' } as const;
+  const prototype = Object.getPrototypeOf(kafka.admin) as Kafka['admin'];
+  // Revoke the permission after the command has read the topic's metadata.
+  using _ = vi.spyOn(prototype, 'listOffsets').mockImplementationOnce(async function (this: Kafka['admin'], ...args) {
+    await kafka.admin.createAcls([{ ...acl, operation: 'READ', permission: 'ALLOW' }]);
+    await expect.poll(() => kafka.admin.listTopics()).not.toContain('orders');
+    return await this.listOffsets(...args);
+  });
+  using errors = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  await run('topics offsets orders:0');
+  expect(errors.mock.calls.join()).toContain('TOPIC_AUTHORIZATION_FAILED');
 });

@@ -1,5 +1,5 @@
-/** Tests the commands for share groups and job queues on one cluster. */
-import { Kafka, UnrecoverableError } from '@tidelog/client';
+/** Tests the commands for share groups. */
+import { Kafka } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -110,68 +110,4 @@ test.each([
   }
   expect(await run('kafka-share-groups --describe --group scoped')).toMatch(/scoped +orders +0 +0 +3/);
   expect(await kafka.admin.committedOffsets('billing')).toEqual({ orders: { 0: 0 } });
-});
-
-test('queues lists the counts and the dead jobs of a queue, and redrives them', async () => {
-  const queue = kafka.queue<string>('emails');
-  const { id } = await queue.add('first');
-  await queue.add('second');
-  await queue.add('later', { delayMs: 3_600_000 });
-  const worker = queue.work(({ value }) => Promise.reject(new UnrecoverableError(`cannot send ${value}`)));
-  await cluster.waitForGroup('emails');
-  await worker.close();
-  expect(await json('queues list')).toMatchObject([
-    { name: 'emails', status: { waiting: 0, delayed: 1, dead: 2, workers: 0 } },
-  ]);
-  expect(await run('queues jobs emails --state dead')).toMatch(new RegExp(`${id} .* 1 +"first" +.*cannot send first`));
-  await expect(run('queues redrive emails --id typo')).rejects.toThrow('has no dead job with ID typo');
-  expect(await json(`queues redrive emails --id ${id}`)).toEqual({ redriven: 1 });
-  expect(await json('queues jobs emails --state dead')).toMatchObject({ jobs: [{ value: '"second"' }] });
-  await expect(run('queues pause orders')).rejects.toThrow('Cannot find queue orders');
-});
-
-test('queues changes the jobs, limits and schedules of a queue, and deletes it', async () => {
-  await kafka.queue<string>('reports').addBulk(['a', 'b', 'c'].map((value) => ({ value, id: value })));
-  await run('queues pause reports');
-  await run('queues cancel reports a');
-  await run('queues reschedule reports b --at 2100-01-01T00:00:00Z');
-  await run('queues limit reports --rate 5/1000');
-  await run('queues schedule reports daily --every-ms 86400000');
-  expect(await json('queues purge reports --state waiting')).toEqual({ purged: 1 });
-  expect(await run('queues get reports b')).toMatch(/delayed +2100-01-01/);
-  expect(await run('queues describe reports')).toMatch(/\(paused\).*5 per 1000 ms.*Schedules: 1/s);
-  expect(await run('queues schedules reports')).toMatch(/daily +every/);
-  expect(await json('queues schedules reports --after daily')).toEqual({ schedules: [], next: null });
-  await run('queues unschedule reports daily');
-  await run('queues resume reports');
-  expect(await json('queues describe reports')).toMatchObject({ status: { isPaused: false, schedules: 0 } });
-  await run('queues delete reports');
-  await expect.poll(() => kafka.listQueues(), { timeout: 30_000 }).not.toContain('reports');
-});
-
-test('queues retain keeps completed jobs, which are listed with their duration and return value', async () => {
-  const queue = kafka.queue('thumbnails');
-  await queue.add(1, { id: 'a' });
-  await run('queues retain thumbnails --state completed --count 5');
-  await using _ = queue.work(() => 'a.png');
-  await cluster.waitForGroup('thumbnails');
-  expect(await run('queues jobs thumbnails --state completed')).toMatch(/a +completed .* \d+ ms .*"a.png"/);
-  expect(await run('queues describe thumbnails')).toMatch(/COMPLETED\/MIN.*Kept completed jobs: 1 \(count limit: 5/s);
-});
-
-test('queues add adds a job once per ID, or replaces it', async () => {
-  const queue = kafka.queue('invoices');
-  await queue.setUp();
-  const add = 'queues add invoices --id a --value [1] --name send --priority 1 --delay-ms 3600000';
-  expect(await run(add)).toBe('Added job a.\n');
-  expect(await json(add)).toEqual({ id: 'a', isDuplicate: true });
-  expect(await queue.get('a')).toMatchObject({ value: [1], name: 'send', priority: 1, state: 'delayed' });
-  expect(await run('queues add invoices --id a --value [2] --replace')).toBe('Added job a.\n');
-  expect(await queue.get('a')).toMatchObject({ value: [2], state: 'waiting' });
-});
-
-test('queues list shows counts that cannot be read as unknown', async () => {
-  await kafka.queue('videos').add(1);
-  cluster.intercept({ api: 'DescribeQueue', error: 'TOPIC_AUTHORIZATION_FAILED' });
-  expect(await run('queues list videos')).toMatch(/videos( +unknown){8}/);
 });

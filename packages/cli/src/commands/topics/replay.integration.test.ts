@@ -1,9 +1,9 @@
 import { Readable } from 'node:stream';
-import { Kafka, UnrecoverableError } from '@tidelog/client';
+import { Kafka } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { runCommand } from '../testing/formatted-nodes.ts';
+import { runCommand } from '../../testing/formatted-nodes.ts';
 
 let cluster: TestCluster;
 let kafka: Kafka;
@@ -46,36 +46,6 @@ test("a replay copies a consumer's matching dead letters without their headers, 
   expect(copies).toEqual(['o-0', 'o-2'].map((key) => [key, 'down', { trace: 't' }]));
   expect(await read(deadLetter)).toHaveLength(4);
   expect((await kafka.admin.listGroups()).map(({ groupId }) => groupId)).toEqual(['billing']);
-});
-
-test('jobs are found by their data beyond the first page, and redriven by their error', async () => {
-  const queue = kafka.queue<{ n: number }>('emails');
-  await queue.addBulk(Array.from({ length: 600 }, (_, n) => ({ value: { n }, id: `job-${n}` })));
-  expect(await run('queues jobs emails --filter value.n=599')).toMatch(/^[^\n]*\n\s*job-599 [^\n]*$/);
-  await queue.purge();
-  await queue.addBulk([1, 2, 3].map((n) => ({ value: { n }, id: `job-${n}` })));
-  const fail = ({ id }: { id: string }) =>
-    Promise.reject(new UnrecoverableError(id === 'job-2' ? '\nbounced' : 'timeout'));
-  const worker = queue.work(fail, { onFailed: () => undefined });
-  await expect.poll(async () => (await queue.describe())?.dead, { timeout: 60_000 }).toBe(3);
-  await worker.close();
-  expect(await run('queues jobs emails --state dead')).toContain('bounced');
-  expect(await run('queues redrive emails --contains timeout --dry-run')).toContain('Would move 2 dead jobs');
-  expect(await run('queues redrive emails --all --dry-run')).toContain('Would move 3 dead jobs');
-  expect(await run('queues redrive emails --max 2 --dry-run')).toContain('Would move 2 dead jobs');
-  expect(await run('queues redrive emails --contains nothing')).toContain('Moved 0 dead jobs');
-  expect(await run('queues redrive emails --contains timeout')).toContain('Moved 2 dead jobs');
-  expect((await Array.fromAsync(queue.dead())).map(({ id }) => id)).toEqual(['job-2']);
-});
-
-test('a search lists at most --max jobs, and its next page has the remaining matches', async () => {
-  const values = ['red', 'blue', 'red', 'blue', 'red'];
-  await kafka.queue<string>('paint').addBulk(values.map((value, n) => ({ value, id: `job-${n}` })));
-  const command = 'queues jobs paint --contains red --max 2 --json';
-  const first = JSON.parse(await run(command)) as { next: string };
-  expect(first).toMatchObject({ jobs: [{ id: 'job-0' }, { id: 'job-2' }] });
-  const second: unknown = JSON.parse(await run(`${command} --after ${first.next}`));
-  expect(second).toMatchObject({ jobs: [{ id: 'job-4' }], next: null });
 });
 
 test('on a terminal, a replay prompts with its count, and copies nothing if the user declines', async () => {
