@@ -35,6 +35,7 @@ interface Failure {
 
 const maxProducerEpoch = 32_766;
 const maxBatchBytes = 1_000_000;
+const batchGrowth = 1.1;
 /** A merge translates no group offsets. It keeps this many numbers in case the target loses its unsynced records. */
 const mergeHistory = 100_000;
 /** The errors that one record can cause for its whole batch. */
@@ -243,7 +244,7 @@ export class MirroredPartition {
     if (last === undefined) return;
 
     // A limit that a rejection has lowered recovers slowly, because the target's own limit is unknown.
-    if (this.#failure === undefined) this.#maxBatchBytes = Math.min(maxBatchBytes, 1.1 * this.#maxBatchBytes);
+    if (this.#failure === undefined) this.#maxBatchBytes = Math.min(maxBatchBytes, batchGrowth * this.#maxBatchBytes);
     if (!this.matchesPlan(ranges, last.nextOffset)) this.#discardPlan();
     const planned = this.#extendMap(ranges);
     if (planned < this.#checkpoint.planned) return;

@@ -65,7 +65,8 @@ export class HashIndex {
   /** Divides the page of a hash by the lowest bit that its hashes do not share. */
   #split(hash: number): void {
     const page = this.#pageOf(hash);
-    const bit = 1 << page.depth++;
+    const bit = 1 << page.depth;
+    page.depth++;
     if (bit === this.#directory.length) this.#directory = this.#directory.concat(this.#directory);
     const sibling = newPage(page.depth);
     for (let index = (hash & (bit - 1)) | bit; index < this.#directory.length; index += 2 * bit)

@@ -1,7 +1,7 @@
 /** Maps the states of jobs to the lists of a `JobTable`, and queries those lists. Nothing here changes a job. */
 import type { Millis, Steps } from '@tidelog/base';
 import { jobStates, type finishedJobStates } from '@tidelog/protocol';
-import type { JobTable } from './job-table.ts';
+import { noRow, type JobTable } from './job-table.ts';
 import { keyPrefixes } from './queue-records.ts';
 
 export type JobState = (typeof jobStates)[number];
@@ -42,7 +42,7 @@ const maxScannedPerStep = 4096;
 
 export function firstOf(jobs: JobTable, lists: readonly number[]): number {
   for (const list of lists) if (jobs.sizeOf(list) > 0) return jobs.first(list);
-  return 0;
+  return noRow;
 }
 
 export function firstTimeOf(jobs: JobTable, list: number): Millis {
@@ -116,7 +116,8 @@ export class JobScanner {
       const time = jobs.timeOf(row);
       const offset = jobs.offsetOf(row);
       if ((after && compare(time, offset, after) <= 0) || (last && compare(time, offset, last) > 0)) continue;
-      if (found.push(viewOf(jobs, row)) < 2 * limit) continue;
+      found.push(viewOf(jobs, row));
+      if (found.length < 2 * limit) continue;
       found = best(found);
       last = found.at(-1);
     }

@@ -12,6 +12,7 @@ const pageSize = 1 << pageBits;
 const rowBytes = 56;
 const wordsPerRow = 10;
 const idsPerPage = 256;
+const rowNumberBytes = 4;
 const noPrefix = Buffer.alloc(0);
 const publicFields = ['stateOffset', 'attempt', 'interruptions', 'priority', 'sizeBits'] as const;
 
@@ -109,11 +110,13 @@ export interface IdRange {
 
 export const rangeOf = (id: Buffer): IdRange => ({ bytes: id, keyAt: 0, keyLength: id.length });
 
-const cellBytesOf = (idLength: number): number => ((idLength + 3) & ~3) + 4;
+const cellBytesOf = (idLength: number): number => ((idLength + 3) & ~3) + rowNumberBytes;
 
 export const indexBytesOf = (idLength: number): number => rowBytes + cellBytesOf(idLength);
 
-/** Row numbers start at 1, and 0 means no row. */
+/** Row numbers start at 1. */
+export const noRow = 0;
+
 export class JobTable {
   readonly #seed: number;
   readonly #rows: RowPages = { words: [], floats: [] };
@@ -130,7 +133,7 @@ export class JobTable {
   readonly #heaps: Heap[] = [];
   #size = 0;
   #lastRow = 0;
-  #freeRow = 0;
+  #freeRow = noRow;
   #usedBytes = 0;
   #allocatedBytes = 0;
   /** The offset of the job's state record, or 0 if it has none. */
@@ -173,7 +176,7 @@ export class JobTable {
 
   /** Returns -1 for a free row. */
   listOf(row: number): number {
-    return row === 0 || row > this.#lastRow || this.#idLength.get(row) === 0 ? -1 : this.#list.get(row);
+    return row === noRow || row > this.#lastRow || this.#idLength.get(row) === 0 ? -1 : this.#list.get(row);
   }
 
   /** Returns a copy of the ID, after `prefix`. */
@@ -193,7 +196,7 @@ export class JobTable {
 
   /** Returns the row with the earliest time. */
   first(list: number): number {
-    return this.sizeOf(list) === 0 ? 0 : this.#heap(list).rows.get(0);
+    return this.sizeOf(list) === 0 ? noRow : this.#heap(list).rows.get(0);
   }
 
   #hashOf(bytes: Uint8Array, start: number, length: number): number {
@@ -209,12 +212,12 @@ export class JobTable {
     return this.#find(rangeOf(id), this.#hashOf(id, 0, id.length));
   }
 
-  /** Adds a job and returns its row, or returns 0 if the ID is in the table. The caller sets the public fields. */
+  /** Adds a job and returns its row, or `noRow` if the ID is in the table. The caller sets the public fields. */
   insert(id: IdRange, offset: number, list: number, time: number): number {
     assert(id.keyLength >= 1 && id.keyLength <= 0xff, 'a job ID must have 1 to 255 bytes');
     const hash = this.#hashOf(id.bytes, id.keyAt, id.keyLength);
-    if (this.#find(id, hash) !== 0) return 0;
-    const row = this.#freeRow || this.#grow();
+    if (this.#find(id, hash) !== noRow) return noRow;
+    const row = this.#freeRow === noRow ? this.#grow() : this.#freeRow;
     this.#freeRow = this.#position.get(row);
     this.#storeId(row, id);
     this.#byHash.add(hash, row);
@@ -289,7 +292,7 @@ export class JobTable {
     const page = slab.pages[Math.floor(cell / idsPerPage)] as Buffer;
     const start = (cell % idsPerPage) * cellBytes;
     for (let index = 0; index < keyLength; index++) page[start + index] = bytes[keyAt + index] as number;
-    page.writeInt32LE(row, start + cellBytes - 4);
+    page.writeInt32LE(row, start + cellBytes - rowNumberBytes);
   }
 
   #removeId(row: number): void {
@@ -301,7 +304,7 @@ export class JobTable {
     const page = this.#idPage(row);
     const start = this.#idStart(row);
     for (let index = 0; index < cellBytes; index++) page[start + index] = lastPage[lastStart + index] as number;
-    this.#idCell.set(page.readInt32LE(start + cellBytes - 4), this.#idCell.get(row));
+    this.#idCell.set(page.readInt32LE(start + cellBytes - rowNumberBytes), this.#idCell.get(row));
     // Half a page of slack avoids an allocation for every job at a page boundary.
     if (slab.cells < (slab.pages.length - 1.5) * idsPerPage) this.#allocatedBytes -= slab.pages.pop()?.length ?? 0;
   }
@@ -326,13 +329,15 @@ export class JobTable {
     this.#list.set(row, list);
     this.#time.set(row, time);
     const heap = this.#heap(list);
-    this.#settle(heap, row, heap.size++);
+    heap.size++;
+    this.#settle(heap, row, heap.size - 1);
   }
 
   #leave(row: number): void {
     assert(this.listOf(row) >= 0, 'the job has been removed');
     const heap = this.#heap(this.#list.get(row));
-    const last = heap.rows.get(--heap.size);
+    heap.size--;
+    const last = heap.rows.get(heap.size);
     if (last !== row) this.#settle(heap, last, this.#position.get(row));
     heap.rows.trim(heap.size);
   }

@@ -29,6 +29,9 @@ import {
   type RecordInput,
 } from '@tidelog/protocol';
 
+/** The first byte of every key that is not a job ID. */
+export const internalKeyMarker = 0;
+
 /** A job ID cannot start with a NUL byte, so it never collides with another key. */
 export const keyPrefixes = {
   job: Buffer.alloc(0),

@@ -6,6 +6,7 @@ import type { Millis } from '@tidelog/base';
 import type { EncodeOf } from '@tidelog/protocol';
 import { decodeValue, ReceiptValue, type Decision } from './queue-records.ts';
 
+const noRequestId = 0;
 const maxReceipts = 16_384;
 /** A ring grows to this size even if the broker has no free memory. */
 const minReceipts = 256;
@@ -36,7 +37,8 @@ export class Receipts {
 
   /** Returns the offset of the request's receipt, if it has one. */
   find(requestId: number): number | undefined {
-    const position = requestId === 0 ? -1 : this.#requestIds.indexOf(requestId);
+    if (requestId === noRequestId) return undefined;
+    const position = this.#requestIds.indexOf(requestId);
     return position < 0 ? undefined : this.#offsets[position];
   }
 

@@ -2,15 +2,17 @@
 import type { Millis } from '@tidelog/base';
 import { finishedJobStates, type ValueOf } from '@tidelog/protocol';
 import { countOf, firstOf, isFinished, listsOf, type FinishedState } from './job-lists.ts';
-import type { JobTable } from './job-table.ts';
+import { noRow, type JobTable } from './job-table.ts';
 import { decodeValue, keyPrefixes, RetentionValue, type Decision } from './queue-records.ts';
 
 type Bounds = ValueOf<typeof RetentionValue>;
 
+const unlimited = -1;
+
 export class Retention {
   readonly #bounds: Record<FinishedState, Bounds> = {
-    completed: { count: 0, ageMs: -1 },
-    dead: { count: -1, ageMs: -1 },
+    completed: { count: 0, ageMs: unlimited },
+    dead: { count: unlimited, ageMs: unlimited },
   };
 
   get bounds(): Readonly<Record<FinishedState, Bounds>> {
@@ -31,14 +33,14 @@ export class Retention {
     decision.write(decision.record(key, RetentionValue.encode(bounds, 0)));
   }
 
-  /** Returns the row of the oldest job in a state that exceeds its bounds, or 0. */
+  /** Returns the row of the oldest job in a state that exceeds its bounds, or `noRow`. */
   firstExpired(jobs: JobTable, wall: Millis): number {
     for (const state of finishedJobStates) {
       const { count, ageMs } = this.#bounds[state];
       const row = firstOf(jobs, listsOf[state]);
       if (count >= 0 && countOf(jobs, listsOf[state]) > count) return row;
-      if (ageMs >= 0 && row !== 0 && wall - jobs.timeOf(row) >= ageMs) return row;
+      if (ageMs >= 0 && row !== noRow && wall - jobs.timeOf(row) >= ageMs) return row;
     }
-    return 0;
+    return noRow;
   }
 }

@@ -1,5 +1,6 @@
 /** The client's view of the cluster: brokers, topics and partition leaders. */
 import type { Uuid } from '@tidelog/base';
+import { ErrorCode } from '@tidelog/protocol';
 
 /** A broker as listed in the cluster metadata. */
 export interface Broker {
@@ -125,7 +126,7 @@ export class ClusterImage {
     for (const topic of response.topics) {
       if (topic.name === null) continue;
       named.add(topic.name);
-      if (topic.errorCode === 0) this.#putTopic(topic.name, topic);
+      if (topic.errorCode === ErrorCode.NONE) this.#putTopic(topic.name, topic);
       else this.#recordError(topic.name, topic.errorCode);
     }
     if (complete) for (const name of this.#topics.keys()) if (!named.has(name)) this.removeTopic(name);
@@ -200,9 +201,7 @@ export class ClusterImage {
 
   #recordError(name: string, errorCode: number): void {
     // LEADER_NOT_AVAILABLE is temporary, so the cached metadata stays valid.
-    if (errorCode !== leaderNotAvailable) this.removeTopic(name);
+    if (errorCode !== ErrorCode.LEADER_NOT_AVAILABLE) this.removeTopic(name);
     this.#errors.set(name, errorCode);
   }
 }
-
-const leaderNotAvailable = 5;

@@ -90,7 +90,8 @@ export class CommitState {
   }
 
   onPositionCommitted(offset: number, metadata?: string): void {
-    this.#hasUncommittedSeek = this.#isCommitRequired = false;
+    this.#hasUncommittedSeek = false;
+    this.#isCommitRequired = false;
     this.onCommitted(offset, metadata);
   }
 

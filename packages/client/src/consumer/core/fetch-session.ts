@@ -33,6 +33,7 @@ export interface SessionRequest<P> {
   readonly forgotten: readonly P[];
 }
 
+const noSessionId = 0;
 const sessionErrors: ReadonlySet<number> = new Set([
   ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
   ErrorCode.INVALID_FETCH_SESSION_EPOCH,
@@ -40,7 +41,7 @@ const sessionErrors: ReadonlySet<number> = new Set([
 ]);
 
 export class FetchSession<P extends ReadPartition> {
-  #id = 0;
+  #id = noSessionId;
   /** The session epoch of the next request. */
   #epoch: number = SessionEpoch.BEGIN;
   /** The state of each partition as last sent to the broker. */
@@ -114,11 +115,11 @@ export class FetchSession<P extends ReadPartition> {
     const wasFull = this.#epoch === SessionEpoch.BEGIN;
     if (errorCode !== ErrorCode.NONE) {
       this.failed();
-      if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = 0;
+      if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#id = noSessionId;
       return wasFull || !sessionErrors.has(errorCode);
     }
     this.#id = sessionId;
-    this.#epoch = sessionId === 0 ? SessionEpoch.BEGIN : nextSessionEpoch(this.#epoch);
+    this.#epoch = sessionId === noSessionId ? SessionEpoch.BEGIN : nextSessionEpoch(this.#epoch);
     return true;
   }
 
@@ -130,9 +131,9 @@ export class FetchSession<P extends ReadPartition> {
   /** Returns the fields of the Fetch request that closes the session, or undefined if there is no session. */
   end(): Pick<SessionRequest<P>, 'sessionId' | 'sessionEpoch'> | undefined {
     const sessionId = this.#id;
-    this.#id = 0;
+    this.#id = noSessionId;
     this.failed();
-    return sessionId === 0 ? undefined : { sessionId, sessionEpoch: SessionEpoch.NONE };
+    return sessionId === noSessionId ? undefined : { sessionId, sessionEpoch: SessionEpoch.NONE };
   }
 
   /** Returns true if the last request had the partition's current position, leader epoch and topic ID. */

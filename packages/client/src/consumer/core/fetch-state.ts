@@ -136,6 +136,7 @@ export class FetchState {
 
   /** Discards the offsets that belonged to a deleted topic. */
   onTopicRecreated(): void {
-    this.#endOffset = this.#stopOffset = undefined;
+    this.#endOffset = undefined;
+    this.#stopOffset = undefined;
   }
 }

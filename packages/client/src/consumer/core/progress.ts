@@ -74,7 +74,8 @@ export class Progress {
     else earlier.later = later;
     if (later === undefined) this.#last = earlier;
     else later.earlier = earlier;
-    range.earlier = range.later = undefined;
+    range.earlier = undefined;
+    range.later = undefined;
   }
 
   /**

@@ -55,7 +55,15 @@ export interface ProducerIdAndEpoch {
 
 const noIdentity: ProducerIdAndEpoch = { producerId: -1, epoch: -1 };
 
+export const noSequence = -1;
+/** The factor by which a batch may be larger than its estimate. */
+export const sizeMargin = 1.1;
+
 const firstCapacity = 1024;
+/** The largest encoding of a record's length, attributes, timestamp, offset, key length and value length. */
+const maxRecordOverhead = 31;
+/** A loop copies a shorter ASCII string faster than `Buffer.write` does. */
+const minNativeWriteLength = 24;
 
 /** Keep the private fields first, or V8 may switch instances to dictionary mode (docs/design/process.md). */
 export class Batch {
@@ -76,8 +84,8 @@ export class Batch {
   readonly codec: Codec;
   /** The position of the batch's last attempt among those of its partition. Its parts inherit the position. */
   ordinal = 0;
-  /** The base sequence number, assigned on the first send. -1 before that and for non-idempotent producers. */
-  sequence = -1;
+  /** The base sequence number, assigned on the first send. A non-idempotent producer assigns none. */
+  sequence: number = noSequence;
   identity: ProducerIdAndEpoch = noIdentity;
   attempts = 0;
   /** The error from the last failed attempt. */
@@ -182,7 +190,8 @@ export class Batch {
   delegateTo(parts: readonly Batch[]): void {
     let left = parts.length;
     const onSettled = (): void => {
-      if (--left === 0) for (const listener of this.#listeners) listener();
+      left--;
+      if (left === 0) for (const listener of this.#listeners) listener();
     };
     for (const part of parts) part.onSettled(onSettled);
   }
@@ -245,7 +254,7 @@ export class Batch {
 
 /** Returns an upper bound for the encoded size of a record, in bytes. */
 export function maxSizeOf({ key, value, headers }: Omit<RecordParts, 'timestamp'>): number {
-  return 31 + Math.max(lengthOf(key), 0) + Math.max(lengthOf(value), 0) + sizeOfHeaders(headers);
+  return maxRecordOverhead + Math.max(lengthOf(key), 0) + Math.max(lengthOf(value), 0) + sizeOfHeaders(headers);
 }
 
 /** Returns the length in bytes, or -1 for null. */
@@ -268,7 +277,8 @@ function writeBytes(out: Buffer, start: number, bytes: Bytes, length: number): n
   const at = writeVarint(out, start, length);
   if (bytes === null) return at;
   if (typeof bytes !== 'string') out.set(bytes, at);
-  else if (length === bytes.length && length < 24) for (let i = 0; i < length; i++) out[at + i] = bytes.charCodeAt(i);
+  else if (length === bytes.length && length < minNativeWriteLength)
+    for (let i = 0; i < length; i++) out[at + i] = bytes.charCodeAt(i);
   else out.write(bytes, at, length);
   return at + length;
 }

@@ -17,7 +17,7 @@
  * first batch were rejected, for example as too large, a second batch in flight would be appended ahead of it.
  */
 import { assert, type Millis } from '@tidelog/base';
-import type { Batch, ProducerIdAndEpoch } from './batch.ts';
+import { noSequence, sizeMargin, type Batch, type ProducerIdAndEpoch } from './batch.ts';
 
 export interface Sendable {
   readonly queue: PartitionQueue;
@@ -162,7 +162,7 @@ export class PartitionQueue {
     if (this.#inFlight.some((batch) => this.#overtaken.has(batch))) return false;
     // Without sequence numbers, the next batch would overtake one that is rejected as too large and then split.
     const last = this.#inFlight.at(-1);
-    if (last?.sequence === -1 && last.count > 1 && last.wireLength > this.#acceptedBytes) return false;
+    if (last?.sequence === noSequence && last.count > 1 && last.wireLength > this.#acceptedBytes) return false;
     // Wait for batches in flight to a former leader, because they may still be appended.
     return this.#inFlight.length === 0 || (this.#sentTo === nodeId && now < this.#knownUntil);
   }
@@ -184,10 +184,10 @@ export class PartitionQueue {
     batch.close();
     batch.attempts++;
     batch.ordinal = this.#nextOrdinal++;
-    this.#expectedBytes = Math.min(Math.ceil(batch.byteLength * 1.1), expectedBytesMax);
+    this.#expectedBytes = Math.min(Math.ceil(batch.byteLength * sizeMargin), expectedBytesMax);
     if (this.#sentTo !== nodeId || this.#failures > 0) this.#roundTripMs = Infinity;
     this.#sentTo = nodeId;
-    if (identity !== undefined && batch.sequence < 0) this.#number(batch, identity);
+    if (identity !== undefined && batch.sequence === noSequence) this.#number(batch, identity);
     this.#inFlight.push(batch);
     return batch;
   }
@@ -235,7 +235,7 @@ export class PartitionQueue {
       part.ordinal = batch.ordinal;
       part.identity = batch.identity;
       part.sequence = sequence;
-      if (sequence >= 0) sequence = (sequence + part.count) % maxSequence;
+      if (sequence !== noSequence) sequence = (sequence + part.count) % maxSequence;
     }
     if (batch === this.head) return void this.#waiting.splice(0, 1, ...parts);
     this.#removeInFlight(batch);
@@ -247,7 +247,7 @@ export class PartitionQueue {
   expire(isDue: (batch: Batch) => boolean): Batch[] {
     const due: Batch[] = [];
     while (this.#waiting[0] !== undefined && isDue(this.#waiting[0])) due.push(this.#waiting.shift() as Batch);
-    this.#hasSequenceGap ||= due.some(({ sequence }) => sequence >= 0);
+    this.#hasSequenceGap ||= due.some(({ sequence }) => sequence !== noSequence);
     return due;
   }
 
@@ -291,6 +291,6 @@ export class PartitionQueue {
     const { producerId, epoch } = this.#identity as ProducerIdAndEpoch;
     if (epoch < maxEpoch) this.#identity = { producerId, epoch: epoch + 1 };
     else this.#exhaustedId = producerId;
-    for (const batch of this.#waiting) batch.sequence = -1;
+    for (const batch of this.#waiting) batch.sequence = noSequence;
   }
 }

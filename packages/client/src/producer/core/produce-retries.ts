@@ -2,7 +2,7 @@
 import { Chunks, must, type Backoff, type Millis, type Random } from '@tidelog/base';
 import { ErrorCode, isRetriable, recordsOf } from '@tidelog/protocol';
 import { RetryBackoff } from '../../cluster/core/backoff.ts';
-import { Batch } from './batch.ts';
+import { Batch, sizeMargin } from './batch.ts';
 
 type ProduceOutcome =
   | 'delivered'
@@ -82,7 +82,10 @@ export function splitBatch(batch: Batch, maxParts = 2): Batch[] {
     return groupStarts?.[Math.floor(unit)] ?? Math.ceil(unit);
   });
   const starts = new Set(groupStarts);
-  const parts = Array.from({ length }, () => new Batch(createdAt, codec, Math.ceil((1.1 * byteLength) / length)));
+  const parts = Array.from(
+    { length },
+    () => new Batch(createdAt, codec, Math.ceil((sizeMargin * byteLength) / length)),
+  );
   const receipts = new Map(batch.receipts.map(({ index, receipt }) => [index, receipt]));
   let index = 0;
   let partIndex = 0;

@@ -12,7 +12,7 @@ export interface AcknowledgementBatch {
   readonly firstOffset: number;
   lastOffset: number;
   readonly acknowledgeTypes: [number];
-  readonly isUndelivered?: true;
+  isUndelivered?: true;
 }
 
 export class Acknowledgements {
@@ -45,7 +45,8 @@ export class Acknowledgements {
         continue;
       }
       last = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes[type]] };
-      batches.push(type === 'return' ? Object.assign(last, { isUndelivered: true }) : last);
+      if (type === 'return') last.isUndelivered = true;
+      batches.push(last);
     }
     return batches;
   }

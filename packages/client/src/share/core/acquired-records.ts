@@ -50,7 +50,8 @@ export function readAcquired(bytes: Chunks | null, ranges: readonly AcquiredRang
         continue;
       }
       // Kafka also acquires the offsets of batches that compaction has removed, even after the response's last batch.
-      const isGap = decoded === undefined ? (endsInGap ??= endsIntact(bytes, batches)) : decoded.records !== undefined;
+      if (decoded === undefined) endsInGap ??= endsIntact(bytes, batches);
+      const isGap = decoded === undefined ? endsInGap : decoded.records !== undefined;
       (isGap ? acquired.gaps : acquired.unreadable).push(offset);
     }
   }

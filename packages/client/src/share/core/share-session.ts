@@ -193,7 +193,8 @@ export class ShareSession {
     let hasFailed = false;
     for (const [partition, result] of results) {
       if (partition === undefined || !('acquiredRecords' in result)) continue;
-      hasFailed = !this.#onFetched(partition, result, times, out) || hasFailed;
+      const hasSucceeded = this.#onFetched(partition, result, times, out);
+      if (!hasSucceeded) hasFailed = true;
     }
     if (!hasFailed) this.#backoff.reset();
     else if (!this.#hasBacklog) this.#fetchAt = now + this.#backoff.next();

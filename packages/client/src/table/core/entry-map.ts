@@ -6,6 +6,7 @@ export const entryOverheadBytes = 128;
 /** A `Map` rehashes all its entries in one step when it grows, which blocks the event loop if it is large. */
 const maxUnshardedEntries = 256;
 const shardCount = 256;
+const fnvPrime = 0x01000193;
 
 /**
  * A map that counts the bytes of its entries and grows without long pauses. An ID is a serialized key, decoded as
@@ -63,11 +64,14 @@ export class EntryMap<Entry> implements Iterable<[string, Entry]> {
   #mapOf(id: string): Map<string, Entry> {
     if ((this.#shards.size === 0 && this.#first.size < maxUnshardedEntries) || this.#first.has(id)) return this.#first;
     let hash = 0;
-    for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
+    for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), fnvPrime);
     // The shards' shares of the keys differ by up to a factor of two. Equal shards would all rehash at the same time.
     const index = Math.floor(shardCount * Math.log2(1 + (hash >>> 0) / 2 ** 32));
     let shard = this.#shards.get(index);
-    if (shard === undefined) this.#shards.set(index, (shard = new Map()));
+    if (shard === undefined) {
+      shard = new Map();
+      this.#shards.set(index, shard);
+    }
     return shard;
   }
 }

@@ -73,7 +73,8 @@ export class SaslSession {
       if (saslApis.has(apiKey)) return undefined;
       return 'the SASL session expired and the client did not re-authenticate in time (connections.max.reauth.ms)';
     }
-    if (++this.#requests > maxUnauthenticatedRequests) {
+    this.#requests++;
+    if (this.#requests > maxUnauthenticatedRequests) {
       return `the client sent over ${maxUnauthenticatedRequests} requests without authenticating`;
     }
     if (saslApis.has(apiKey) || apiKey === ApiVersions.key) return undefined;

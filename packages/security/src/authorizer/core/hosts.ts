@@ -5,6 +5,8 @@
 import ipaddr from 'ipaddr.js';
 
 const { IPv4, IPv6 } = ipaddr;
+/** IPv4-mapped addresses are the range ::ffff:0:0/96. */
+const mappedPrefixLength = 96;
 
 /**
  * Normalizes an IP address for comparison. IPv6 addresses are written as in Java: eight groups without leading zeros.
@@ -29,7 +31,7 @@ export function isHostRange(text: string): boolean {
   if (text.includes('%') || !IPv6.isValidCIDR(text)) return false;
   // IPv4-mapped clients are authorized by their IPv4 address, so a range of mapped addresses would never match.
   const [address, prefixLength] = IPv6.parseCIDR(text);
-  return prefixLength < 96 || !address.isIPv4MappedAddress();
+  return prefixLength < mappedPrefixLength || !address.isIPv4MappedAddress();
 }
 
 /** Returns true if `range` is a CIDR range that contains the address. An IPv6 zone is ignored. */

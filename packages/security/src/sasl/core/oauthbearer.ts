@@ -22,7 +22,7 @@ export function readBearerMessage(bytes: Buffer): BearerMessage | undefined {
   const [header = '', ...parts] = bytes.toString().split('\x01');
   const [, authorizationId = ''] = /^n,(?:a=([^,]*))?,$/.exec(header) ?? [];
   // Each field ends with 0x01, and an additional 0x01 ends the message.
-  const isComplete = header.startsWith('n,') && header.endsWith(',') && parts.pop() === '' && parts.pop() === '';
+  const isComplete = header.startsWith('n,') && header.endsWith(',') && parts.at(-1) === '' && parts.at(-2) === '';
   const tokens = parts.filter((part) => /^auth=/i.test(part));
   const [, token] = /^auth=bearer +([-\w.~+/]+=*)$/i.exec(tokens[0] ?? '') ?? [];
   return !isComplete || tokens.length !== 1 || token === undefined ? undefined : { token, authorizationId };
