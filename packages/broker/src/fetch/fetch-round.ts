@@ -49,7 +49,8 @@ export class FetchRound {
     this.#catchUpBytes = options.catchUpMaxBytes;
     this.#partitions = partitions;
     this.#reserve = options.reserve;
-    this.#remaining = this.#maxBytes = maxBytes;
+    this.#maxBytes = maxBytes;
+    this.#remaining = maxBytes;
   }
 
   run(): RoundResult | Promise<RoundResult> {

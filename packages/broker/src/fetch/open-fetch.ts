@@ -71,7 +71,10 @@ function distinct(partitions: readonly RequestedPartition[]): RequestedPartition
   for (const requested of partitions) {
     const topic = requested.topicId === '' ? requested.topic : requested.topicId;
     let indexes = indexesByTopic.get(topic);
-    if (indexes === undefined) indexesByTopic.set(topic, (indexes = new Map<number, number>()));
+    if (indexes === undefined) {
+      indexes = new Map<number, number>();
+      indexesByTopic.set(topic, indexes);
+    }
     const index = indexes.get(requested.partition) ?? kept.length;
     indexes.set(requested.partition, index);
     kept[index] = requested;

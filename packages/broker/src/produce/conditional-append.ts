@@ -3,6 +3,7 @@ import { schemaRegistryTopic } from '@tidelog/base';
 import { handler } from '@tidelog/net';
 import { ConditionalAppend, ErrorCode, readBatchHeader, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
+import { acksAll, noEpoch } from '../replication/core/partition-events.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { PendingProduce } from './pending-produce.ts';
@@ -22,7 +23,7 @@ export const conditionalAppend = handler(ConditionalAppend, [0, 0], async (deps:
   context.exemptFromQuotas();
   const replica = replicas.get(schemaRegistryTopic, 0);
   if (replica === undefined) return { errorCode: replicas.errorOf(schemaRegistryTopic, 0) };
-  const errorCode = replica.checkEpoch(-1, { leaderOnly: true });
+  const errorCode = replica.checkEpoch(noEpoch, { leaderOnly: true });
   if (errorCode !== ErrorCode.NONE) return { errorCode };
   // Readers can skip a lost segment, so no writer has read the whole log.
   if (replica.hasLostSegment) {
@@ -39,7 +40,12 @@ export const conditionalAppend = handler(ConditionalAppend, [0, 0], async (deps:
     return { errorCode: ErrorCode.NONE, isConflict: true };
   const pending = new PendingProduce(replicas.deadlines);
   const result = pending.add(0);
-  const outcome = replica.append(records, { acks: -1, origin: 'client', header, waiter: pending.waiterOf(result) });
+  const outcome = replica.append(records, {
+    acks: acksAll,
+    origin: 'client',
+    header,
+    waiter: pending.waiterOf(result),
+  });
   if (outcome.kind === 'rejected') return { errorCode: outcome.error, errorMessage: outcome.detail };
   if (!pending.isDone) await pending.wait(request.timeoutMs);
   return { errorCode: result.errorCode };

@@ -10,6 +10,7 @@ import { localLossKey } from '@tidelog/metadata';
 import { handler } from '@tidelog/net';
 import { AcceptLoss, CommitLoss, ErrorCode, ProtocolError, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
+import { noLeader } from './core/partition-events.ts';
 import type { Replica } from './replica.ts';
 import type { Replicas } from './replicas.ts';
 import type { ReplicasDeps } from './replication-deps.ts';
@@ -73,7 +74,7 @@ async function planRepair({ store, replicas }: Deps, replica: Replica, log: Part
   const local = await store.inspect(log);
   const isDamaged = local.losses.length > 0 || replica.isDamaged;
   const leader = replicas.image.topics.partition(log.topicId, log.partition)?.leader;
-  const mayLead = leader === replica.localId || (isDamaged && (leader === -1 || takesOver));
+  const mayLead = leader === replica.localId || (isDamaged && (leader === noLeader || takesOver));
   const backup = mayLead && log.config.remoteStorageEnable ? await replicas.tiering?.inspect(log) : undefined;
   const isSalvaged = mayLead && (backup?.download === 'stop' || (isDamaged && backup?.download !== 'restart'));
   const { intact, losses, abortedTransactions } = isSalvaged && backup ? await store.inspect(log, backup) : local;

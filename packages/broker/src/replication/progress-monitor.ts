@@ -205,7 +205,7 @@ export class ProgressMonitor {
     if (highWatermark < nextOffset)
       carryOver(replica, before.commits, this.#delays.commits).sample(highWatermark, nextOffset, check);
     // A new leader epoch restarts the measurement.
-    if (leader.inSync.committed.some((id) => leader.followers.get(id)?.logEndOffset === -1))
+    if (leader.inSync.committed.some((id) => leader.followers.get(id)?.hasFetched === false))
       carryOver(replica, before.firstFetches, this.#delays.firstFetches).sample(leaderEpoch, leaderEpoch + 1, check);
   }
 

@@ -23,6 +23,9 @@ import type { ShareDeps } from './share-deps.ts';
 import { ShareMetrics, type SharePartitionStats } from './share-metrics.ts';
 import { SharePartition } from './share-partition.ts';
 
+/** The first share.version with dead-letter topics (KIP-1191). */
+const deadLettersSince = 2;
+
 export interface SharePartitionManagerOptions
   extends DeadLetterServices, Pick<ShareDeps, 'world' | 'replicas' | 'remoteReads' | 'persister'> {
   readonly logger: Logger;
@@ -102,7 +105,9 @@ export class SharePartitionManager {
     const config = groupConfigValues(settings.contextOf(replicas.image.configs), groupId);
     // Dead-letter topics require share.version 2.
     const effective =
-      shareVersionOf(replicas.image) >= 2 ? config : { ...config, 'errors.deadletterqueue.topic.name': '' };
+      shareVersionOf(replicas.image) >= deadLettersSince
+        ? config
+        : { ...config, 'errors.deadletterqueue.topic.name': '' };
     if (this.#groupConfigs.size >= maxCachedConfigs) this.#groupConfigs.clear();
     this.#groupConfigs.set(groupId, effective);
     return effective;

@@ -34,6 +34,8 @@ export const LeaderRank = { HEALTHY: 0, CORDONED: 1, DEMOTED: 2 } as const;
 export type LeaderRank = (typeof LeaderRank)[keyof typeof LeaderRank];
 
 export const noLeader = -1;
+/** Even a record that changes nothing has `type`, `topicId` and `partitionId`. */
+const identifyingFields = 3;
 
 export interface PartitionTarget {
   readonly isr?: readonly number[];
@@ -233,7 +235,7 @@ function recordOf(next: NextState, options: PartitionChangeOptions): PartitionCh
   noteAssignment(change, next, options);
   noteCause(change, next, options);
   if (next.recovery !== partition.leaderRecoveryState) change.leaderRecoveryState = next.recovery;
-  return Object.keys(change).length > 3 ? change : undefined;
+  return Object.keys(change).length > identifyingFields ? change : undefined;
 }
 
 function noteLastKnownLeader(change: Change, next: NextState, options: PartitionChangeOptions): void {

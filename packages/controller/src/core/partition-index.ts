@@ -104,7 +104,10 @@ export class PartitionIndex {
 
   #replicaCounts(brokerId: number): TopicCounts {
     let counts = this.#replicas.get(brokerId);
-    if (counts === undefined) this.#replicas.set(brokerId, (counts = new TopicCounts()));
+    if (counts === undefined) {
+      counts = new TopicCounts();
+      this.#replicas.set(brokerId, counts);
+    }
     return counts;
   }
 }

@@ -6,7 +6,7 @@
 import { must, type Logger, type Uuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { SharePartitionKey } from '../share/core/share-partition-key.ts';
-import type { ShareStateCall } from '../share/core/share-state-calls.ts';
+import { noOffset, type ShareStateCall } from '../share/core/share-state-calls.ts';
 import type { ShareStateClient } from '../share/share-state-client.ts';
 import type { Assignment } from './core/modern/assignment.ts';
 import type { ShareStateChange, StartOffsets } from './core/share/share-inputs.ts';
@@ -79,7 +79,7 @@ export class ShareGroupStateManager {
     const summaries = await this.#client.callAll(keys.map((key) => ({ operation: 'summary', key })));
     return keys.filter((_, index) => {
       const { error, stateEpoch, startOffset } = must(summaries[index]);
-      return error === ErrorCode.NONE && stateEpoch === 0 && startOffset === -1;
+      return error === ErrorCode.NONE && stateEpoch === 0 && startOffset === noOffset;
     });
   }
 

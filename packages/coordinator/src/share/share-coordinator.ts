@@ -140,7 +140,8 @@ export class ShareCoordinator {
       pruning = { calls: 0, timer: world.timers.after(intervalMs, () => void this.#prune(partition)) };
       this.#prunings.set(partition, pruning);
     }
-    if (++pruning.calls === callsPerPruning) void this.#prune(partition);
+    pruning.calls++;
+    if (pruning.calls === callsPerPruning) void this.#prune(partition);
   }
 
   /** Writes a new snapshot of every share-partition and, once all are committed, deletes the records before them. */

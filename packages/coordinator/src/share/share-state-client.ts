@@ -18,7 +18,14 @@ import { BatchSender, type Batch, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, type Api } from '@tidelog/protocol';
 import { coordinatorOf } from '../coordinator-topics.ts';
 import { coordinatorKeyOf, type SharePartitionKey } from './core/share-partition-key.ts';
-import { emptyResult, shareStateApis, type ShareStateCall, type ShareStateResult } from './core/share-state-calls.ts';
+import {
+  emptyResult,
+  noEpoch,
+  noOffset,
+  shareStateApis,
+  type ShareStateCall,
+  type ShareStateResult,
+} from './core/share-state-calls.ts';
 import type { ShareCoordinator } from './share-coordinator.ts';
 import type {
   ShareStatePersister,
@@ -204,6 +211,6 @@ export class ShareStateClient implements ShareStatePersister {
 
 /** Builds the partition entry of a request. The encoder ignores fields that are not in the API's schema. */
 function partitionOf(call: ShareStateCall): object {
-  const { key, stateEpoch = -1, leaderEpoch = -1, startOffset = -1, stateBatches = [] } = call;
+  const { key, stateEpoch = noEpoch, leaderEpoch = noEpoch, startOffset = noOffset, stateBatches = [] } = call;
   return { ...call, partition: key.partition, stateEpoch, leaderEpoch, startOffset, stateBatches };
 }

@@ -9,6 +9,7 @@ import type { MetadataImage } from '@tidelog/metadata';
 import { BatchSender, type PeerConnections } from '@tidelog/net';
 import { ErrorCode, errorName, WriteTxnMarkers, type RequestInputOf, type ResponseOf } from '@tidelog/protocol';
 import type { PreparedTransaction } from './core/transaction-inputs.ts';
+import { epochBumpVersion } from './core/transaction.ts';
 import type { PartitionMarkers, TransactionMarker } from './partition-markers.ts';
 
 export interface MarkerWriterDeps {
@@ -131,7 +132,7 @@ export class MarkerWriter {
     const { peers, logger, timeoutMs } = this.#deps;
     // Before transaction version 2 (KIP-890), a marker in flight cannot be rerouted safely, because the original could
     // still arrive and end the producer's next transaction.
-    const outlastsFencing = markers.some(({ job }) => job.ending.clientVersion < 2);
+    const outlastsFencing = markers.some(({ job }) => job.ending.clientVersion < epochBumpVersion);
     const connection = peers.to(leader, 'transaction-markers');
     try {
       const response = await connection.send(WriteTxnMarkers, requestOf(markers), { timeoutMs, outlastsFencing });
@@ -176,7 +177,8 @@ export class MarkerWriter {
   }
 
   #written({ job, left }: Marker): void {
-    if (--left.count === 0 && !job.isCancelled()) job.onWritten({ isOutdated: left.isOutdated });
+    left.count--;
+    if (left.count === 0 && !job.isCancelled()) job.onWritten({ isOutdated: left.isOutdated });
   }
 }
 

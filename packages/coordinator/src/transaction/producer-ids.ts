@@ -48,7 +48,8 @@ export class ProducerIds {
       this.#fetch();
       return undefined;
     }
-    const id = block.next++;
+    const id = block.next;
+    block.next++;
     if (block.next >= block.prefetchAt && this.#nextBlock === undefined) this.#fetch();
     return id;
   }

@@ -34,7 +34,13 @@ import type {
   TransactionInput,
 } from './core/transaction-inputs.ts';
 import type { TransactionRecord } from './core/transaction-record-codec.ts';
-import { partitionsBytes, recordEpochOf, transactionalIdBytes, type Transaction } from './core/transaction.ts';
+import {
+  epochBumpVersion,
+  partitionsBytes,
+  recordEpochOf,
+  transactionalIdBytes,
+  type Transaction,
+} from './core/transaction.ts';
 import { TransactionsCore } from './core/transactions-core.ts';
 import { MarkerWriter, type MarkerWriterDeps } from './marker-writer.ts';
 import type { ProducerIds } from './producer-ids.ts';
@@ -231,7 +237,7 @@ export class TransactionCoordinator {
       partitions.every((partition) => topics.get(name)?.partitions.has(partition)),
     );
     if (!isKnown) return Promise.resolve(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    return this.addPartitions({ ...admission, clientVersion: admission.verifyOnly ? 0 : 2 });
+    return this.addPartitions({ ...admission, clientVersion: admission.verifyOnly ? 0 : epochBumpVersion });
   }
 
   /** Returns the state of a transactional ID, null if it is unknown, or an error code such as NOT_COORDINATOR. */

@@ -29,10 +29,10 @@ export function blockingFollowers({ members, joining }: AwaitedFollowers, check:
   );
 }
 
-function allowedLagMs({ brokerId, logEndOffset }: FollowerProgress, check: ProgressCheck): Millis {
+function allowedLagMs({ brokerId, hasFetched }: FollowerProgress, check: ProgressCheck): Millis {
   const { timeoutMs, standingOf, isBusy } = check;
   if (standingOf(brokerId) !== 'trusted') return timeoutMs / 4;
   // The first fetch of a leader epoch takes longer, because the follower may have thousands of elections to apply.
   // In a busy cluster, so does a segment roll, which the witness performs at another time.
-  return logEndOffset === -1 || isBusy ? 2 * timeoutMs : timeoutMs;
+  return !hasFetched || isBusy ? 2 * timeoutMs : timeoutMs;
 }

@@ -32,6 +32,11 @@ export class FollowerProgress {
     this.#leaderEndAtLastFetch = options.leaderLogEndOffset;
   }
 
+  /** True once the follower has fetched in this leader epoch. */
+  get hasFetched(): boolean {
+    return this.logEndOffset !== -1;
+  }
+
   /** True from an early removal from the ISR until the follower has kept up for the probation time. */
   get isOnProbation(): boolean {
     return this.#probationEndsAt !== undefined;
@@ -56,7 +61,8 @@ export class FollowerProgress {
 
   /** Forgets when the follower's previous process was caught up, so that its downtime does not count as a stall. */
   onRestarted(): void {
-    this.#lastCaughtUpMs = this.#lastFetchMs = -Infinity;
+    this.#lastCaughtUpMs = -Infinity;
+    this.#lastFetchMs = -Infinity;
   }
 
   onFetched(fetch: FollowerFetch, leaderLogEndOffset: number, now: Millis): void {

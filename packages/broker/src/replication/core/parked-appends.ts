@@ -4,6 +4,9 @@
  */
 import type { AppendWaiter } from './partition-events.ts';
 
+/** The queue drops its released entries when it has this many. */
+const maxReleasedEntries = 1024;
+
 interface Parked {
   readonly requiredOffset: number;
   readonly waiter: AppendWaiter;
@@ -58,7 +61,7 @@ export class ParkedAppends {
     if (this.#head === this.#queue.length) {
       this.#queue = [];
       this.#head = 0;
-    } else if (this.#head >= 1024) {
+    } else if (this.#head >= maxReleasedEntries) {
       this.#queue = this.#queue.slice(this.#head);
       this.#head = 0;
     }

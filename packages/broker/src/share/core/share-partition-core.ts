@@ -225,7 +225,7 @@ export class SharePartitionCore {
     const { acquired, acknowledging } = this.ranges;
     for (const range of acquired.toArray().filter((one) => one.memberId === memberId)) {
       acquired.remove(range);
-      this.#release(range, undefined);
+      this.#release(range, 'noBackoff');
     }
     // If the pending write fails, these locks expire immediately.
     for (const range of acknowledging.toArray().filter((one) => one.memberId === memberId)) {
@@ -298,22 +298,22 @@ export class SharePartitionCore {
     );
   }
 
-  /** Releases a range without an acknowledgement from the member. If `now` is undefined, there is no backoff. */
-  #release(range: RecordRange, now: Now | undefined): void {
+  /** Releases a range without an acknowledgement from the member. */
+  #release(range: RecordRange, backoffFrom: Now | 'noBackoff'): void {
     const outcome = this.#policy.outcomeOf(AcknowledgeType.RELEASE, range.deliveryCount);
     this.changes.onDecided(range, outcome);
-    this.#enter(range, outcome, now);
+    this.#enter(range, outcome, backoffFrom);
   }
 
   /** Adds a range that is in no set to the set for its `DeliveryState`. A finished range is dropped. */
-  #enter(range: RecordRange, deliveryState: number, now: Now | undefined): void {
+  #enter(range: RecordRange, deliveryState: number, backoffFrom: Now | 'noBackoff'): void {
     const hasFailed = deliveryState === DeliveryState.ARCHIVING || deliveryState === DeliveryState.ARCHIVED;
     if (hasFailed && this.#policy.isExhausted(range.deliveryCount)) this.#dropped.exhausted += lengthOf(range);
     if (deliveryState === DeliveryState.ARCHIVING) return this.ranges.archiving.add(range);
     if (deliveryState === DeliveryState.ACKNOWLEDGED || deliveryState === DeliveryState.ARCHIVED) return;
-    const backoffMs = now === undefined ? 0 : this.#policy.backoffMs(range.deliveryCount);
-    if (now === undefined || backoffMs === 0) this.ranges.available.add(range);
-    else this.ranges.backingOff.add(changed(range, { deadline: this.#backoffTime(now) + backoffMs }));
+    const backoffMs = backoffFrom === 'noBackoff' ? 0 : this.#policy.backoffMs(range.deliveryCount);
+    if (backoffFrom === 'noBackoff' || backoffMs === 0) this.ranges.available.add(range);
+    else this.ranges.backingOff.add(changed(range, { deadline: this.#backoffTime(backoffFrom) + backoffMs }));
     // The records may have been deleted while their acknowledgement was being written.
     if (range.firstOffset < this.#logStartOffset) this.#archiveDeleted();
   }

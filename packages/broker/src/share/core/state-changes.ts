@@ -107,7 +107,8 @@ export class StateChanges {
 
 /** Returns the offset after the last one that the state describes. */
 export function endOffsetOf({ startOffset, stateBatches }: StateUpdate): number {
-  return Math.max(startOffset, (stateBatches.at(-1)?.lastOffset ?? -2) + 1);
+  const last = stateBatches.at(-1);
+  return last === undefined ? startOffset : Math.max(startOffset, last.lastOffset + 1);
 }
 
 function stateBatchOf({ firstOffset, lastOffset, deliveryCount }: RecordRange, deliveryState: number): StateBatch {

@@ -18,6 +18,9 @@ import type { Decision, DecisionContext } from '../decision.ts';
 import { hasDuplicates } from '../lists.ts';
 import { planChange } from '../partition-changes.ts';
 
+/** The broker epoch of an ISR member for which the leader reports none. */
+const uncheckedEpoch = -1;
+
 export type AlterPartitionRequest = RequestOf<typeof AlterPartition>;
 type TopicData = AlterPartitionRequest['topics'][number];
 type PartitionData = TopicData['partitions'][number];
@@ -86,7 +89,9 @@ function alterPartition(context: DecisionContext, alteration: Alteration, record
 
 /** Returns the members of the proposed ISR. `brokerEpoch` is -1 if the request version has no broker epochs. */
 function membersOf({ newIsr, newIsrWithEpochs }: PartitionData): readonly BrokerIdentity[] {
-  return newIsrWithEpochs.length > 0 ? newIsrWithEpochs : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
+  return newIsrWithEpochs.length > 0
+    ? newIsrWithEpochs
+    : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: uncheckedEpoch }));
 }
 
 function checkEpochs(partition: PartitionImage, proposal: PartitionData, brokerId: number): ErrorCode | undefined {
@@ -115,7 +120,7 @@ function checkMembers(
     const broker = image.cluster.broker(brokerId);
     if (broker === undefined || !image.cluster.isActive(brokerId)) return false;
     // Check the log directory too, because the leader may not know yet that the follower's directory has failed.
-    return (brokerEpoch === -1 || broker.epoch === brokerEpoch) && hasDirectory(partition, broker);
+    return (brokerEpoch === uncheckedEpoch || broker.epoch === brokerEpoch) && hasDirectory(partition, broker);
   };
   return members.every(isEligible) ? undefined : ErrorCode.INELIGIBLE_REPLICA;
 }

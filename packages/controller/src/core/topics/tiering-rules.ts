@@ -25,6 +25,9 @@ import { rejection, type MaybeRejection } from '../rejection.ts';
 export const tieringKey = 'remote.storage.enable';
 const deleteOnDisableKey = 'remote.log.delete.on.disable';
 const copyDisableKey = 'remote.log.copy.disable';
+/** The special values of a local retention. */
+const unlimited = -1;
+const sameAsTotal = -2;
 
 /** A change to the valid overrides of a topic. `current` is undefined for a new topic. */
 export interface TopicConfigChange {
@@ -118,11 +121,11 @@ function checkLocalRetentions(context: DecisionContext, texts: ConfigTexts): May
 
 /** Checks only the topic's own local retention. A broker default that exceeds the total retention is capped. */
 function checkLocalRetention(context: DecisionContext, texts: ConfigTexts, unit: 'ms' | 'bytes'): MaybeRejection {
-  const local = overrideOf('topic', texts, `local.retention.${unit}`) ?? -2;
-  if (local === -2) return undefined;
+  const local = overrideOf('topic', texts, `local.retention.${unit}`) ?? sameAsTotal;
+  if (local === sameAsTotal) return undefined;
   const total = valuesOf(context, texts)[`retention.${unit}`];
   const values = `local.retention.${unit} is ${local} and retention.${unit} is ${total}`;
-  if (total >= 0 && (local === -1 || local > total)) {
+  if (total >= 0 && (local === unlimited || local > total)) {
     return invalid(`The local retention must not exceed the total retention, but ${values}.`);
   }
   if (isTrue(texts, copyDisableKey) && local !== total) {

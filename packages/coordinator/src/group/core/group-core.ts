@@ -12,6 +12,7 @@ import type { Settings } from '@tidelog/config';
 import type { Millis } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
+import { prefixBytes } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
 import { SoftDeadlines } from '../../runtime/core/soft-deadlines.ts';
 import type { Requester } from '../../runtime/core/step-context.ts';
@@ -218,7 +219,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   }
 
   load({ key, value, producerId }: LoadedRecord): void {
-    if (key.length < 2) return;
+    if (key.length < prefixBytes) return;
     if (offsetRecordTypes.has(key.readInt16BE(0))) {
       this.offsets.replay(this.#reader.read(key, value), producerId);
       return;

@@ -3,7 +3,7 @@
  * with an int16 version. Offset commits, which can number in the millions, have a faster decoder in
  * offset-record-codec.ts.
  */
-import { Chunks, unpooledCopy } from '@tidelog/base';
+import { unpooledCopy } from '@tidelog/base';
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupCurrentMemberAssignmentValue,
@@ -23,12 +23,17 @@ import {
   OffsetCommitValue,
   type ValueOf,
 } from '@tidelog/protocol';
-import { decodeValue, keyOf, valueOf } from '../../runtime/core/record-format.ts';
+import { decodeKey, decodeValue, keyOf, valueOf } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
 import type { MemberSubscription } from './consumer/consumer-member.ts';
 import type { CurrentAssignment, GroupRecord, OffsetRecord } from './group-records.ts';
 import { assignmentOf, partitionsOf, type AssignedPartitions } from './modern/assignment.ts';
+import { offsetVersion } from './offsets/offset-record-codec.ts';
 import { decodeShareRecord, encodeShareRecord } from './share/share-records.ts';
+
+const classicGroupVersion = 4;
+/** The only version of an offset that has an expireTimestamp field. */
+const expiringOffsetVersion = 1;
 
 export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   const { groupId } = record;
@@ -38,7 +43,7 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
     case 'classicGroup':
       return {
         key: keyOf(GroupMetadataKey, { group: groupId }),
-        value: record.value && valueOf(GroupMetadataValue, record.value, 4),
+        value: record.value && valueOf(GroupMetadataValue, record.value, classicGroupVersion),
       };
     case 'groupEpoch':
       return {
@@ -86,39 +91,38 @@ export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
 
 /** Decodes any record except an offset commit. Returns undefined for a record type that this coordinator ignores. */
 export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecord | undefined {
-  const keyBytes = Chunks.of(key);
   switch (key.readInt16BE(0)) {
     case GroupMetadataKey.recordType: {
-      const { group: groupId } = GroupMetadataKey.decode(keyBytes, 0, 2);
+      const { group: groupId } = decodeKey(GroupMetadataKey, key);
       return { type: 'classicGroup', groupId, value: decodeValue(GroupMetadataValue, value) };
     }
     case ConsumerGroupMetadataKey.recordType: {
-      const { groupId } = ConsumerGroupMetadataKey.decode(keyBytes, 0, 2);
+      const { groupId } = decodeKey(ConsumerGroupMetadataKey, key);
       return { type: 'groupEpoch', groupId, value: decodeValue(ConsumerGroupMetadataValue, value) };
     }
     case ConsumerGroupMemberMetadataKey.recordType: {
-      const { groupId, memberId } = ConsumerGroupMemberMetadataKey.decode(keyBytes, 0, 2);
+      const { groupId, memberId } = decodeKey(ConsumerGroupMemberMetadataKey, key);
       const decoded = decodeValue(ConsumerGroupMemberMetadataValue, value);
       return { type: 'member', groupId, memberId, value: decoded && memberOf(decoded) };
     }
     case ConsumerGroupTargetAssignmentMetadataKey.recordType: {
-      const { groupId } = ConsumerGroupTargetAssignmentMetadataKey.decode(keyBytes, 0, 2);
+      const { groupId } = decodeKey(ConsumerGroupTargetAssignmentMetadataKey, key);
       const decoded = decodeValue(ConsumerGroupTargetAssignmentMetadataValue, value);
       const epoch = decoded && { epoch: decoded.assignmentEpoch, timestamp: decoded.assignmentTimestamp };
       return { type: 'targetEpoch', groupId, value: epoch };
     }
     case ConsumerGroupTargetAssignmentMemberKey.recordType: {
-      const { groupId, memberId } = ConsumerGroupTargetAssignmentMemberKey.decode(keyBytes, 0, 2);
+      const { groupId, memberId } = decodeKey(ConsumerGroupTargetAssignmentMemberKey, key);
       const decoded = decodeValue(ConsumerGroupTargetAssignmentMemberValue, value);
       return { type: 'targetMember', groupId, memberId, value: decoded && assignmentOf(decoded.topicPartitions) };
     }
     case ConsumerGroupCurrentMemberAssignmentKey.recordType: {
-      const { groupId, memberId } = ConsumerGroupCurrentMemberAssignmentKey.decode(keyBytes, 0, 2);
+      const { groupId, memberId } = decodeKey(ConsumerGroupCurrentMemberAssignmentKey, key);
       const decoded = decodeValue(ConsumerGroupCurrentMemberAssignmentValue, value);
       return { type: 'current', groupId, memberId, value: decoded && currentOf(decoded) };
     }
     case ConsumerGroupRegularExpressionKey.recordType: {
-      const { groupId, regularExpression } = ConsumerGroupRegularExpressionKey.decode(keyBytes, 0, 2);
+      const { groupId, regularExpression } = decodeKey(ConsumerGroupRegularExpressionKey, key);
       const decoded = decodeValue(ConsumerGroupRegularExpressionValue, value);
       return { type: 'regex', groupId, regex: regularExpression, value: decoded };
     }
@@ -130,8 +134,8 @@ export function decodeGroupRecord(key: Buffer, value: Buffer | null): GroupRecor
 function encodeOffset({ groupId: group, topic, partition, value }: OffsetRecord): EncodedRecord {
   const key = keyOf(OffsetCommitKey, { group, topic, partition });
   if (value === null) return { key, value: null };
-  // Use value version 1 if the offset has an expiration time, because only that version has an expireTimestamp field.
-  return { key, value: valueOf(OffsetCommitValue, value, value.expireTimestamp >= 0 ? 1 : 4) };
+  const version = value.expireTimestamp >= 0 ? expiringOffsetVersion : offsetVersion;
+  return { key, value: valueOf(OffsetCommitValue, value, version) };
 }
 
 function encodeMember({ classic, subscribedTopicNames, ...rest }: MemberSubscription): Buffer {

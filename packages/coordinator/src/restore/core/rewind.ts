@@ -7,6 +7,7 @@ import type { TopicImage, TopicsImage } from '@tidelog/metadata';
 import { encodeGroupRecord } from '../../group/core/group-record-codec.ts';
 import { OffsetRecordReader, offsetRecordTypes } from '../../group/core/offsets/offset-record-codec.ts';
 import { OffsetStore } from '../../group/core/offsets/offset-store.ts';
+import { prefixBytes } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/shard-core.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
 
@@ -28,7 +29,7 @@ export class OffsetRewind implements Rewind {
   readonly #offsets = new OffsetStore(Object.assign(new Timeline(), { recording: false }));
 
   load({ key, value, producerId }: LoadedRecord): void {
-    if (key.length < 2 || !offsetRecordTypes.has(key.readInt16BE(0))) return;
+    if (key.length < prefixBytes || !offsetRecordTypes.has(key.readInt16BE(0))) return;
     this.#offsets.replay(this.#reader.read(key, value), producerId);
   }
 

@@ -2,11 +2,14 @@
 import { Chunks } from '@tidelog/base';
 import type { Message } from '@tidelog/protocol';
 
+/** The size of the int16 before a key or a value. */
+export const prefixBytes = 2;
+
 /** Prepends an int16 to a coordinator record's key or value: the record type for a key, the version for a value. */
 export function prefixed(int16: number, body: Chunks): Buffer {
-  const out = Buffer.allocUnsafe(2 + body.byteLength);
+  const out = Buffer.allocUnsafe(prefixBytes + body.byteLength);
   out.writeInt16BE(int16, 0);
-  let at = 2;
+  let at = prefixBytes;
   for (const piece of body.pieces) {
     out.set(piece, at);
     at += piece.length;
@@ -22,6 +25,10 @@ export function valueOf<Value, Input>(message: Message<Value, Input>, fields: In
   return prefixed(version, message.encode(fields, version));
 }
 
+export function decodeKey<Value, Input>(message: Message<Value, Input>, key: Buffer): Value {
+  return message.decode(Chunks.of(key), 0, prefixBytes);
+}
+
 export function decodeValue<Value, Input>(message: Message<Value, Input>, value: Buffer | null): Value | null {
-  return value === null ? null : message.decode(Chunks.of(value), value.readInt16BE(0), 2);
+  return value === null ? null : message.decode(Chunks.of(value), value.readInt16BE(0), prefixBytes);
 }

@@ -21,7 +21,12 @@ export const shareStateApis = {
 
 export type ShareStateOperation = keyof typeof shareStateApis;
 
-/** An omitted number is -1, which for an epoch means that it is not checked. */
+/** An epoch that is not checked. */
+export const noEpoch = -1;
+/** As a start offset, it lets the leader apply share.auto.offset.reset. */
+export const noOffset = -1;
+
+/** An omitted epoch is `noEpoch`, and an omitted offset is `noOffset`. */
 export interface ShareStateCall {
   readonly operation: ShareStateOperation;
   readonly key: SharePartitionKey;

@@ -9,7 +9,7 @@ import type { EncodedRecord, LoadedRecord, ShardCore } from '../../runtime/core/
 import type { Requester, StepContext } from '../../runtime/core/step-context.ts';
 import { Timeline } from '../../runtime/core/timeline.ts';
 import { coordinatorKeyOf, type SharePartitionKey } from './share-partition-key.ts';
-import { emptyResult, type ShareStateCall, type ShareStateResult } from './share-state-calls.ts';
+import { emptyResult, noEpoch, noOffset, type ShareStateCall, type ShareStateResult } from './share-state-calls.ts';
 import { decodeShareStateRecord, encodeShareStateRecord, type ShareStateRecord } from './share-state-records.ts';
 import { countFinished, DeliveryState, type StateBatch } from './state-batches.ts';
 import {
@@ -131,8 +131,8 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
 
   /** A new leader's first read drops the state of the offsets that its log has lost, because new records reuse them. */
   #read(state: StoredState, call: ShareStateCall, ctx: Context): ShareStateResult {
-    const { key, leaderEpoch = -1, expectedLeaderEpoch = -1, epochEndOffset = -1 } = call;
-    if (expectedLeaderEpoch !== -1 && leaderEpoch > state.leaderEpoch) {
+    const { key, leaderEpoch = noEpoch, expectedLeaderEpoch = noEpoch, epochEndOffset = noOffset } = call;
+    if (expectedLeaderEpoch !== noEpoch && leaderEpoch > state.leaderEpoch) {
       if (expectedLeaderEpoch !== state.leaderEpoch)
         return { ...resultOf(state), error: ErrorCode.UNKNOWN_LEADER_EPOCH };
       const snapshot = { ...nextSnapshot(state, ctx.wall), leaderEpoch };
@@ -149,7 +149,7 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
   }
 
   #initialize(state: StoredState | undefined, call: ShareStateCall, ctx: Context): ErrorCode {
-    const { key, stateEpoch = -1, startOffset = -1 } = call;
+    const { key, stateEpoch = noEpoch, startOffset = noOffset } = call;
     if (state !== undefined && stateEpoch < state.snapshot.stateEpoch) return ErrorCode.FENCED_STATE_EPOCH;
     if (stateEpoch === state?.snapshot.stateEpoch) {
       // A duplicate request must not discard the progress since the original one. Write an empty update, so that the
@@ -173,7 +173,7 @@ export class ShareStateCore implements ShardCore<ShareStateInput, ShareStateReco
   }
 
   #update(state: StoredState, call: Omit<ShareStateCall, 'operation'>, ctx: Context): void {
-    const { key, leaderEpoch = -1, startOffset = -1, stateBatches = [] } = call;
+    const { key, leaderEpoch = noEpoch, startOffset = noOffset, stateBatches = [] } = call;
     const value = {
       snapshotEpoch: state.snapshot.snapshotEpoch,
       leaderEpoch: Math.max(leaderEpoch, state.leaderEpoch),
@@ -247,13 +247,15 @@ function resultOf({ snapshot, leaderEpoch, startOffset }: StoredState): ShareSta
 }
 
 /** A higher state epoch is stale too: it belongs to a deleted group with the same ID. */
-function fencingError(state: StoredState, { leaderEpoch = -1, stateEpoch = -1 }: ShareStateCall): ErrorCode {
-  if (leaderEpoch !== -1 && leaderEpoch < state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  return stateEpoch === -1 || stateEpoch === state.snapshot.stateEpoch ? ErrorCode.NONE : ErrorCode.FENCED_STATE_EPOCH;
+function fencingError(state: StoredState, { leaderEpoch = noEpoch, stateEpoch = noEpoch }: ShareStateCall): ErrorCode {
+  if (leaderEpoch !== noEpoch && leaderEpoch < state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  return stateEpoch === noEpoch || stateEpoch === state.snapshot.stateEpoch
+    ? ErrorCode.NONE
+    : ErrorCode.FENCED_STATE_EPOCH;
 }
 
-function isValid({ key, startOffset = -1, stateBatches = [] }: ShareStateCall): boolean {
-  return key.partition >= 0 && (startOffset === -1 || isOffset(startOffset)) && stateBatches.every(isValidBatch);
+function isValid({ key, startOffset = noOffset, stateBatches = [] }: ShareStateCall): boolean {
+  return key.partition >= 0 && (startOffset === noOffset || isOffset(startOffset)) && stateBatches.every(isValidBatch);
 }
 
 function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryCount }: StateBatch): boolean {

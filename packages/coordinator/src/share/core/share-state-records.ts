@@ -1,7 +1,6 @@
 /** The records of `__share_group_state`, and their encoding in Kafka's format. */
-import { Chunks } from '@tidelog/base';
 import { ShareSnapshotKey, ShareSnapshotValue, ShareUpdateKey, ShareUpdateValue } from '@tidelog/protocol';
-import { decodeValue, keyOf, valueOf } from '../../runtime/core/record-format.ts';
+import { decodeKey, decodeValue, keyOf, prefixBytes, valueOf } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
 import type { SharePartitionKey } from './share-partition-key.ts';
 import { countFinished, type StateBatch } from './state-batches.ts';
@@ -38,18 +37,16 @@ export function encodeShareStateRecord({ type, key, value }: ShareStateRecord): 
 
 /** Returns undefined for an unknown record type. */
 export function decodeShareStateRecord(key: Buffer, value: Buffer | null): ShareStateRecord | undefined {
-  switch (key.length < 2 ? undefined : key.readInt16BE(0)) {
+  switch (key.length < prefixBytes ? undefined : key.readInt16BE(0)) {
     case ShareSnapshotKey.recordType:
       return {
         type: 'snapshot',
-        key: ShareSnapshotKey.decode(Chunks.of(key), 0, 2),
+        key: decodeKey(ShareSnapshotKey, key),
         value: decodeValue(ShareSnapshotValue, value),
       };
     case ShareUpdateKey.recordType: {
       const update = decodeValue(ShareUpdateValue, value);
-      return update === null
-        ? undefined
-        : { type: 'update', key: ShareUpdateKey.decode(Chunks.of(key), 0, 2), value: update };
+      return update === null ? undefined : { type: 'update', key: decodeKey(ShareUpdateKey, key), value: update };
     }
     default:
       return undefined;

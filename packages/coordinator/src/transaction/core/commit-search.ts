@@ -2,7 +2,7 @@
 import type { TopicPartition } from '@tidelog/base';
 import type { LoadedRecord } from '../../runtime/core/shard-core.ts';
 import { decodeTransaction } from './transaction-record-codec.ts';
-import { isIdle, type Transaction } from './transaction.ts';
+import { epochBumpVersion, isIdle, type Transaction } from './transaction.ts';
 
 /** Identifies one transaction. The producer epoch would not, because older clients keep it between transactions. */
 type TransactionStart = Pick<Transaction, 'producerId' | 'startedAt'>;
@@ -28,7 +28,7 @@ export function progressOf(
   if (isIdle(state) || !includesPartition || hasOtherStart) return 'completed';
   if (state.status !== 'Ongoing') return undefined;
   if (state.producerEpoch > open.producerEpoch) return 'completed';
-  return state.clientVersion >= 2 && state.producerEpoch === open.producerEpoch ? 'ongoing' : undefined;
+  return state.clientVersion >= epochBumpVersion && state.producerEpoch === open.producerEpoch ? 'ongoing' : undefined;
 }
 
 function epochKey(producerId: number, producerEpoch: number): string {
@@ -66,7 +66,7 @@ export class CommitSearch {
    */
   loadCurrent(state: Transaction): void {
     // Without KIP-890, a commit counts only for its partitions, and only the log still lists those.
-    if (state.status !== 'CompleteCommit' || state.clientVersion >= 2) this.#apply(state);
+    if (state.status !== 'CompleteCommit' || state.clientVersion >= epochBumpVersion) this.#apply(state);
     if (state.status === 'Ongoing') this.#settled.add(transactionKey(state));
     for (const { producerId, producerEpoch } of this.#wanted.get(state.producerId) ?? [])
       if (producerEpoch >= state.producerEpoch) this.#settled.add(epochKey(producerId, producerEpoch));
@@ -97,11 +97,11 @@ export class CommitSearch {
     // An abort without partitions repeats the start time of the previous transaction, which may have committed.
     if (!isCommit && (status !== 'PrepareAbort' || partitions.size === 0)) return;
     // After a rollback of the coordinator, a checkpoint can give an outdated start time to a later transaction.
-    const lastEpoch = clientVersion >= 2 ? producerEpoch - 1 : producerEpoch;
+    const lastEpoch = clientVersion >= epochBumpVersion ? producerEpoch - 1 : producerEpoch;
     const isLater = (one: TransactionIdentity) => one.startedAt === state.startedAt && one.producerEpoch > lastEpoch;
     if (this.#wanted.get(producerId)?.some(isLater) !== true) this.#set(transactionKey(state), isCommit);
     // With KIP-890, the decision bumps the epoch.
-    if (clientVersion >= 2) this.#set(epochKey(producerId, producerEpoch - 1), isCommit);
+    if (clientVersion >= epochBumpVersion) this.#set(epochKey(producerId, producerEpoch - 1), isCommit);
   }
 
   #set(key: string, isCommit: boolean | undefined): void {

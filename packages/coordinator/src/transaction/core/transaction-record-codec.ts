@@ -1,7 +1,7 @@
 /** Encodes and decodes __transaction_state records in Kafka's format: the transactional ID and its full state. */
 import { Chunks } from '@tidelog/base';
 import { TransactionLogKey, TransactionLogValue } from '@tidelog/protocol';
-import { prefixed } from '../../runtime/core/record-format.ts';
+import { decodeKey, prefixBytes, prefixed } from '../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
 import { transactionStatuses, type Transaction } from './transaction.ts';
 
@@ -20,11 +20,11 @@ export function encodeTransaction({ transactionalId, value }: TransactionRecord)
 
 /** Decodes a record. Returns undefined for other record types, and throws ProtocolError if it is malformed. */
 export function decodeTransaction(key: Buffer, value: Buffer | null): TransactionRecord | undefined {
-  if (key.length < 2 || key.readInt16BE(0) !== 0) return undefined;
-  const { transactionalId } = TransactionLogKey.decode(Chunks.of(key), 0, 2);
-  if (value === null || value.length < 2) return { transactionalId, value: null };
+  if (key.length < prefixBytes || key.readInt16BE(0) !== 0) return undefined;
+  const { transactionalId } = decodeKey(TransactionLogKey, key);
+  if (value === null || value.length < prefixBytes) return { transactionalId, value: null };
   const version = Math.min(value.readInt16BE(0), TransactionLogValue.versions.max);
-  const state = TransactionLogValue.decode(Chunks.of(value), version, 2);
+  const state = TransactionLogValue.decode(Chunks.of(value), version, prefixBytes);
   const partitions = new Map(
     (state.transactionPartitions ?? []).map(({ topic, partitionIds }) => [topic, partitionIds] as const),
   );

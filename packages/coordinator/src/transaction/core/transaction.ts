@@ -55,6 +55,9 @@ export interface Transaction {
 
 export const noPartitions: TransactionPartitions = new Map();
 export const lastClientEpoch = 32_766;
+export const noProducerId = -1;
+/** The first transaction version that bumps the producer epoch for every transaction (KIP-890). */
+export const epochBumpVersion = 2;
 
 export function isExhausted({ producerEpoch }: Transaction): boolean {
   return producerEpoch >= lastClientEpoch;
@@ -72,12 +75,12 @@ export function isIdle({ status }: Transaction): boolean {
 /** Returns the epoch of an unfinished transaction's records, or -1 if its decision may or may not have bumped it. */
 export function recordEpochOf({ status, clientVersion, producerEpoch }: Transaction): number {
   if (status === 'Ongoing') return producerEpoch;
-  return clientVersion >= 2 ? producerEpoch - 1 : -1;
+  return clientVersion >= epochBumpVersion ? producerEpoch - 1 : -1;
 }
 
 /** Bumps the producer epoch to fence the current producer. */
 export function fenced(known: Transaction): Transaction {
-  return { ...known, producerEpoch: known.producerEpoch + 1, previousProducerId: -1 };
+  return { ...known, producerEpoch: known.producerEpoch + 1, previousProducerId: noProducerId };
 }
 
 /** Bumps the epoch for the current producer, which may retry with its old epoch if it misses the response. */
@@ -117,12 +120,12 @@ export function holdsEpoch(known: Transaction, { producerEpoch }: ProducerIdAndE
 
 /** Returns true if InitProducerId comes from a new producer or has the current producer ID and epoch (KIP-360). */
 export function isHolder(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
-  return producerId === -1 || (producerId === known.producerId && producerEpoch === known.producerEpoch);
+  return producerId === noProducerId || (producerId === known.producerId && producerEpoch === known.producerEpoch);
 }
 
 /** Returns true if the request is a retry from a producer that missed the response with its new epoch or ID. */
 export function isRetry(known: Transaction, { producerId, producerEpoch }: ProducerIdAndEpoch): boolean {
-  if (producerId === -1 || producerId !== known.previousProducerId) return false;
+  if (producerId === noProducerId || producerId !== known.previousProducerId) return false;
   if (producerId === known.producerId || known.producerEpoch > 0) return producerEpoch === known.producerEpoch - 1;
   return producerEpoch === lastClientEpoch;
 }

@@ -26,6 +26,7 @@ import type {
 import { decodeTransaction, encodeTransaction, type TransactionRecord } from './transaction-record-codec.ts';
 import {
   bumped,
+  epochBumpVersion,
   fenced,
   holdsEpoch,
   isExhausted,
@@ -35,6 +36,7 @@ import {
   isRetry,
   lastClientEpoch,
   noPartitions,
+  noProducerId,
   partitionsBytes,
   transactionalIdBytes,
   withPartitions,
@@ -239,10 +241,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       return ctx.replyNow(to, rejected(noCapacity));
     }
     const next: Transaction = {
-      producerId: needsId ? (freshProducerId ?? -1) : known.producerId,
+      producerId: needsId ? (freshProducerId ?? noProducerId) : known.producerId,
       producerEpoch: producerEpoch > lastClientEpoch ? 0 : producerEpoch,
       previousProducerId,
-      nextProducerId: -1,
+      nextProducerId: noProducerId,
       timeoutMs,
       status: 'Empty',
       partitions: noPartitions,
@@ -275,7 +277,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (this.#options.partitionsLimit?.admit(growth, ctx.now) === false) return reject(noCapacity);
     const next: Transaction = {
       ...known,
-      previousProducerId: -1,
+      previousProducerId: noProducerId,
       status: 'Ongoing',
       partitions: partitions ?? noPartitions,
       startedAt: isOpen ? known.startedAt : ctx.wall,
@@ -339,9 +341,18 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     }
     const rotates = isExhausted(known);
     if (rotates && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
-    const next = { ...bumped(known), status, partitions, updatedAt: ctx.wall, clientVersion: 2 } as const;
-    this.#prepare(transactionalId, rotates ? { ...next, nextProducerId: freshProducerId ?? -1 } : next, ctx);
-    ctx.reply(to, rotates ? accepted({ producerId: freshProducerId ?? -1, producerEpoch: 0 }) : accepted(next));
+    const next = {
+      ...bumped(known),
+      status,
+      partitions,
+      updatedAt: ctx.wall,
+      clientVersion: epochBumpVersion,
+    } as const;
+    this.#prepare(transactionalId, rotates ? { ...next, nextProducerId: freshProducerId ?? noProducerId } : next, ctx);
+    ctx.reply(
+      to,
+      rotates ? accepted({ producerId: freshProducerId ?? noProducerId, producerEpoch: 0 }) : accepted(next),
+    );
   }
 
   /**
@@ -396,7 +407,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
         producerId: ending.nextProducerId,
         producerEpoch: 0,
         previousProducerId: ending.producerId,
-        nextProducerId: -1,
+        nextProducerId: noProducerId,
       }),
       status: ending.status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
       partitions: noPartitions,
@@ -489,13 +500,13 @@ function assertTransition(from: Transaction | undefined, to: Transaction): void 
 
 const needsProducerId: ProducerResult = {
   errorCode: ErrorCode.NONE,
-  producerId: -1,
+  producerId: noProducerId,
   producerEpoch: -1,
   needsProducerId: true,
 };
 
 function rejected(errorCode: ErrorCode): ProducerResult {
-  return { errorCode, producerId: -1, producerEpoch: -1 };
+  return { errorCode, producerId: noProducerId, producerEpoch: -1 };
 }
 
 function accepted({ producerId, producerEpoch }: Pick<Transaction, 'producerId' | 'producerEpoch'>): ProducerResult {

@@ -45,7 +45,9 @@ export function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | u
     // Parse as version 0, which already includes the topics, because some clients declare version 1 but omit its
     // additional fields.
     const subscription = embeddedSubscription.decode(metadata, { newest: 0, limits: embeddedLimits });
-    if (subscription === undefined || (names += subscription.topics.length) > maxTopicNamesPerGroup) return undefined;
+    if (subscription === undefined) return undefined;
+    names += subscription.topics.length;
+    if (names > maxTopicNamesPerGroup) return undefined;
     for (const topic of subscription.topics) topics.add(topic);
   }
   return topics;

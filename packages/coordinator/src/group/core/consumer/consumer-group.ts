@@ -120,7 +120,10 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> {
   #claim(partitions: AssignedPartitions, memberId: string): void {
     for (const [topicId, topic] of partitions) {
       let owners = this.owners.get(topicId);
-      if (owners === undefined) this.timeline.set(this.owners, topicId, (owners = new Map()));
+      if (owners === undefined) {
+        owners = new Map();
+        this.timeline.set(this.owners, topicId, owners);
+      }
       for (const partition of topic.keys()) this.timeline.set(owners, partition, memberId);
     }
   }

@@ -16,6 +16,9 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import { newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
 import type { ConsumerMembers } from './consumer-members.ts';
 
+/** The RebalanceTimeoutMs of a heartbeat that does not change it. */
+const unchangedTimeout = -1;
+
 export interface HeartbeatError {
   readonly error: ErrorCode;
   readonly message: string;
@@ -55,7 +58,7 @@ export class ConsumerHeartbeat {
     const after = this.#epochs.advanceMember(group, memberId, { owned, subscriptionChanged }, ctx) ?? updated;
     this.#members.armTimers(group, after, ctx);
     const isFull =
-      request.rebalanceTimeoutMs !== -1 &&
+      request.rebalanceTimeoutMs !== unchangedTimeout &&
       (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) &&
       owned !== null;
     // A member with a stale epoch has missed a response, so resend its assignment.
@@ -190,7 +193,7 @@ function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartb
   const isSteady =
     instanceId === null &&
     rackId === null &&
-    rebalanceTimeoutMs === -1 &&
+    rebalanceTimeoutMs === unchangedTimeout &&
     subscribedTopicNames === null &&
     subscribedTopicRegex === null &&
     serverAssignor === null &&
@@ -204,7 +207,7 @@ function withRequest(member: ConsumerMember, { request, client }: ConsumerHeartb
     classic: null,
     instanceId: instanceId ?? member.instanceId,
     rackId: rackId ?? member.rackId,
-    rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? member.rebalanceTimeoutMs : rebalanceTimeoutMs,
+    rebalanceTimeoutMs: rebalanceTimeoutMs === unchangedTimeout ? member.rebalanceTimeoutMs : rebalanceTimeoutMs,
     subscribedTopicNames:
       subscribedTopicNames === null ? member.subscribedTopicNames : [...new Set(subscribedTopicNames)].sort(),
     subscribedTopicRegex: updatedText(member.subscribedTopicRegex, subscribedTopicRegex),
@@ -232,7 +235,7 @@ export function requestRejection(input: ConsumerHeartbeatInput, host: GroupHost)
   if (memberEpoch === staticLeaveEpoch && instanceId === null)
     return invalid('InstanceId is required when MemberEpoch is -2.');
   if (memberEpoch === joinEpoch) {
-    if (rebalanceTimeoutMs === -1) return invalid('RebalanceTimeoutMs is required when joining a group.');
+    if (rebalanceTimeoutMs === unchangedTimeout) return invalid('RebalanceTimeoutMs is required when joining a group.');
     if (topicPartitions === null || topicPartitions.length > 0)
       return invalid('TopicPartitions must be an empty list when joining a group.');
     if (request.subscribedTopicNames === null && request.subscribedTopicRegex === null) {

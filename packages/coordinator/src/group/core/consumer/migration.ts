@@ -122,7 +122,8 @@ export class Migration {
       const assigned = assignmentIn(member.assignment, image);
       if (embedded === undefined || assigned === undefined)
         return 'a member has a malformed subscription or assignment';
-      if ((names += embedded.topics.length) > maxTopicNamesPerGroup) return 'its members subscribe to too many topics';
+      names += embedded.topics.length;
+      if (names > maxTopicNamesPerGroup) return 'its members subscribe to too many topics';
       const { assignment, hasUserData } = assigned;
       if (hasUserData || member.protocols.some(({ name }) => name === streamsAssignor)) return customAssignor;
       for (const [topicId, partitions] of assignment) {

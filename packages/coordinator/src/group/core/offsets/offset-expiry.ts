@@ -57,7 +57,8 @@ export class OffsetExpiry {
 
   /** Applies the retention period to all offsets now, without yielding. */
   runFullPass(ctx: GroupContext): void {
-    this.#groups = this.#groupId = undefined;
+    this.#groups = undefined;
+    this.#groupId = undefined;
     this.#appliesRetention = true;
     let isComplete = false;
     while (!isComplete) isComplete = this.#advance(ctx);
@@ -75,7 +76,8 @@ export class OffsetExpiry {
     if (wasReadOnly || this.#isReadOnly) this.#graceEndsAt = ctx.now + this.#checkIntervalMs;
     if (this.#groups === undefined) this.#appliesRetention = ctx.now >= this.#graceEndsAt;
     const nextPassAt = this.#appliesRetention ? ctx.now + this.#checkIntervalMs : this.#graceEndsAt;
-    this.#host.timers.arm(this.#timer, this.#advance(ctx) ? nextPassAt : ctx.now + slicePauseMs);
+    const isComplete = this.#advance(ctx);
+    this.#host.timers.arm(this.#timer, isComplete ? nextPassAt : ctx.now + slicePauseMs);
   }
 
   /**
@@ -84,9 +86,8 @@ export class OffsetExpiry {
    */
   #advance(ctx: GroupContext): boolean {
     const { groups, offsets } = this.#host;
-    const left = (this.#groups ??= [
-      ...new Set([...groups.keys(), ...Array.from(offsets.groups(), ([groupId]) => groupId)]),
-    ]);
+    this.#groups ??= [...new Set([...groups.keys(), ...Array.from(offsets.groups(), ([groupId]) => groupId)])];
+    const left = this.#groups;
     let from: ExpiresFrom | undefined;
     for (let budget = offsetsPerSlice; budget > 0; budget--) {
       const groupId = this.#groupId;

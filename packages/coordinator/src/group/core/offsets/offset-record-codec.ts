@@ -9,9 +9,21 @@
  */
 import { Chunks, zeroUuid } from '@tidelog/base';
 import { OffsetCommitKey, OffsetCommitValue } from '@tidelog/protocol';
+import { decodeKey, prefixBytes } from '../../../runtime/core/record-format.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 
 export const offsetRecordTypes: ReadonlySet<number> = new Set([0, 1]);
+/** The value version that the coordinator writes, and that the fast path reads. */
+export const offsetVersion = 4;
+
+/** Field sizes in bytes. `tagHeader` is the number of tags, the first tag and its size. */
+const sizeOf = { length: 2, partition: 4, timestamp: 8, tagHeader: 3, uuid: 16 } as const;
+/** The positions of the fields that precede the first string of the key and of the value. */
+const keyAt = { groupLength: 2, group: 4 } as const;
+const valueAt = { offset: 2, leaderEpoch: 10, metadataLength: 14, metadata: 15 } as const;
+const minValueBytes = 24;
+const maxOneByteVarint = 0x7f;
+const topicIdTag = 0;
 
 export class OffsetRecordReader {
   readonly #group = new RecentText();
@@ -21,13 +33,14 @@ export class OffsetRecordReader {
 
   /** Decodes a record of one of the `offsetRecordTypes`. Throws ProtocolError or RangeError if it is malformed. */
   read(key: Buffer, value: Buffer | null): OffsetRecord {
-    const groupLength = key.readInt16BE(2);
-    const topicAt = 4 + groupLength + 2;
-    const topicLength = groupLength < 0 ? -1 : key.readInt16BE(topicAt - 2);
-    if (groupLength < 0 || topicLength < 0 || topicAt + topicLength + 4 > key.length) return slowKey(key, value);
+    const groupLength = key.readInt16BE(keyAt.groupLength);
+    const topicAt = keyAt.group + groupLength + sizeOf.length;
+    const topicLength = groupLength < 0 ? -1 : key.readInt16BE(topicAt - sizeOf.length);
+    if (groupLength < 0 || topicLength < 0 || topicAt + topicLength + sizeOf.partition > key.length)
+      return slowKey(key, value);
     return {
       type: 'offset',
-      groupId: this.#group.read(key, 4, groupLength),
+      groupId: this.#group.read(key, keyAt.group, groupLength),
       topic: this.#topic.read(key, topicAt, topicLength),
       partition: key.readInt32BE(topicAt + topicLength),
       value: value === null ? null : this.#value(value),
@@ -35,23 +48,26 @@ export class OffsetRecordReader {
   }
 
   #value(value: Buffer): CommittedOffset {
-    const isCurrent = value.readInt16BE(0) === 4 && value.length >= 24 && (value[14] as number) < 0x80;
-    if (!isCurrent) return slowValue(value);
-    const metadataLength = (value[14] as number) - 1;
-    const timestampAt = 15 + metadataLength;
-    const tagsAt = timestampAt + 8;
+    if (value.readInt16BE(0) !== offsetVersion || value.length < minValueBytes) return slowValue(value);
+    const lengthVarint = value[valueAt.metadataLength] as number;
+    if (lengthVarint > maxOneByteVarint) return slowValue(value);
+    const metadataLength = lengthVarint - 1;
+    const timestampAt = valueAt.metadata + metadataLength;
+    const tagsAt = timestampAt + sizeOf.timestamp;
     if (metadataLength < 0 || tagsAt >= value.length) return slowValue(value);
     // The fast path handles no tags, or only the 16-byte topic ID (tag 0) that Tidelog and Kafka write.
     const tags = value[tagsAt] as number;
-    const hasId = tags === 1 && value[tagsAt + 1] === 0 && value[tagsAt + 2] === 16 && value.length >= tagsAt + 19;
+    const idAt = tagsAt + sizeOf.tagHeader;
+    const hasIdTag = tags === 1 && value[tagsAt + 1] === topicIdTag && value[tagsAt + 2] === sizeOf.uuid;
+    const hasId = hasIdTag && value.length >= idAt + sizeOf.uuid;
     if (tags !== 0 && !hasId) return slowValue(value);
     return {
-      offset: int64(value, 2),
-      leaderEpoch: value.readInt32BE(10),
-      metadata: metadataLength === 0 ? '' : this.#metadata.read(value, 15, metadataLength),
+      offset: int64(value, valueAt.offset),
+      leaderEpoch: value.readInt32BE(valueAt.leaderEpoch),
+      metadata: metadataLength === 0 ? '' : this.#metadata.read(value, valueAt.metadata, metadataLength),
       commitTimestamp: int64(value, timestampAt),
       expireTimestamp: -1,
-      topicId: hasId ? this.#topicId.read(value, tagsAt + 3) : zeroUuid,
+      topicId: hasId ? this.#topicId.read(value, idAt) : zeroUuid,
     };
   }
 }
@@ -63,12 +79,12 @@ function int64(bytes: Buffer, at: number): number {
 }
 
 function slowKey(key: Buffer, value: Buffer | null): OffsetRecord {
-  const { group, topic, partition } = OffsetCommitKey.decode(Chunks.of(key), 0, 2);
+  const { group, topic, partition } = decodeKey(OffsetCommitKey, key);
   return { type: 'offset', groupId: group, topic, partition, value: value === null ? null : slowValue(value) };
 }
 
 function slowValue(value: Buffer): CommittedOffset {
-  const decoded = OffsetCommitValue.decode(Chunks.of(value), value.readInt16BE(0), 2);
+  const decoded = OffsetCommitValue.decode(Chunks.of(value), value.readInt16BE(0), prefixBytes);
   const { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId } = decoded;
   return { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId };
 }
@@ -95,12 +111,13 @@ class RecentText {
 }
 
 class RecentUuid {
-  #bytes: Buffer = Buffer.alloc(16);
+  #bytes: Buffer = Buffer.alloc(sizeOf.uuid);
   #uuid = zeroUuid;
 
   read(bytes: Buffer, at: number): string {
-    if (isAt(bytes, at, this.#bytes, 16)) return this.#uuid;
-    this.#bytes = Buffer.from(bytes.subarray(at, at + 16));
-    return (this.#uuid = this.#bytes.toString('base64url'));
+    if (isAt(bytes, at, this.#bytes, sizeOf.uuid)) return this.#uuid;
+    this.#bytes = Buffer.from(bytes.subarray(at, at + sizeOf.uuid));
+    this.#uuid = this.#bytes.toString('base64url');
+    return this.#uuid;
   }
 }

@@ -99,7 +99,7 @@ export class OffsetStore {
 
   replay(record: OffsetRecord, producerId = -1): void {
     if (producerId >= 0) return this.#replayPending(producerId, record);
-    this.#put(record, Infinity);
+    this.#put(record, this.#order);
   }
 
   /** Returns true if an open transaction has a pending offset for the partition (see UNSTABLE_OFFSET_COMMIT). */
@@ -170,22 +170,38 @@ export class OffsetStore {
     if (this.#recent?.groupId === groupId) topics = this.#recent.topics;
     else {
       topics = this.#groups.get(groupId);
-      if (topics === undefined) this.#groups.set(groupId, (topics = new Map()));
+      if (topics === undefined) {
+        topics = new Map();
+        this.#groups.set(groupId, topics);
+      }
       this.#recent = { groupId, topics };
     }
     let partitions = topics.get(topic);
-    if (partitions === undefined) topics.set(topic, (partitions = new Map()));
+    if (partitions === undefined) {
+      partitions = new Map();
+      topics.set(topic, partitions);
+    }
     return partitions;
   }
 
   #replayPending(producerId: number, { groupId, topic, partition, value }: Omit<OffsetRecord, 'type'>): void {
     if (value === null) return;
     let groups = this.#pending.get(producerId);
-    if (groups === undefined) this.#timeline.set(this.#pending, producerId, (groups = new Map()));
+    if (groups === undefined) {
+      groups = new Map();
+      this.#timeline.set(this.#pending, producerId, groups);
+    }
     let topics = groups.get(groupId);
-    if (topics === undefined) this.#timeline.set(groups, groupId, (topics = new Map()));
+    if (topics === undefined) {
+      topics = new Map();
+      this.#timeline.set(groups, groupId, topics);
+    }
     let partitions = topics.get(topic);
-    if (partitions === undefined) this.#timeline.set(topics, topic, (partitions = new Map()));
-    this.#timeline.set(partitions, partition, { value, order: this.#order++ });
+    if (partitions === undefined) {
+      partitions = new Map();
+      this.#timeline.set(topics, topic, partitions);
+    }
+    this.#timeline.set(partitions, partition, { value, order: this.#order });
+    this.#order++;
   }
 }

@@ -1,5 +1,5 @@
 /** The `__consumer_offsets` records of share groups, and their encoding in Kafka's format. Null is a tombstone. */
-import { Chunks, must } from '@tidelog/base';
+import { must } from '@tidelog/base';
 import {
   ShareGroupCurrentMemberAssignmentKey,
   ShareGroupCurrentMemberAssignmentValue,
@@ -16,7 +16,7 @@ import {
   type Message,
   type ValueOf,
 } from '@tidelog/protocol';
-import { decodeValue, keyOf, valueOf } from '../../../runtime/core/record-format.ts';
+import { decodeKey, decodeValue, keyOf, valueOf } from '../../../runtime/core/record-format.ts';
 import type { EncodedRecord } from '../../../runtime/core/shard-core.ts';
 
 const schemas = {
@@ -53,7 +53,7 @@ export function encodeShareRecord(record: ShareRecord): EncodedRecord {
 export function decodeShareRecord(key: Buffer, value: Buffer | null): ShareRecord | undefined {
   for (const [type, [keySchema, valueSchema]] of Object.entries(schemasByType)) {
     if (keySchema.recordType !== key.readInt16BE(0)) continue;
-    return { type, ...keySchema.decode(Chunks.of(key), 0, 2), value: decodeValue(valueSchema, value) } as ShareRecord;
+    return { type, ...decodeKey(keySchema, key), value: decodeValue(valueSchema, value) } as ShareRecord;
   }
   return undefined;
 }

@@ -11,6 +11,7 @@
 import { unreachable, type Uuid } from '@tidelog/base';
 import type { TopicImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
+import { noOffset } from '../../../share/core/share-state-calls.ts';
 import type { GroupHost } from '../group-host.ts';
 import { groupBytes } from '../group-limits.ts';
 import type { GroupContext } from '../group-timers.ts';
@@ -119,7 +120,7 @@ export class ShareStateChanges {
       const known = initialized.get(id);
       const missing = [...partitions.keys()].filter((partition) => known?.has(partition) !== true);
       // A partition that was added to a consumed topic starts at 0, so that no record written to it is skipped.
-      const startOffset = known === undefined ? -1 : 0;
+      const startOffset = known === undefined ? noOffset : 0;
       const offsets = new Map([
         ...missing.map((partition) => [partition, startOffset] as const),
         ...(altered.get(id) ?? []),
