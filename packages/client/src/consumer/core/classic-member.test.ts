@@ -6,18 +6,33 @@ import { assignmentOf, emptyAssignment, type Assignment } from './assignment.ts'
 import type { Assignor } from './assignors/assignor.ts';
 import { range } from './assignors/range.ts';
 import { cooperativeSticky, sticky } from './assignors/sticky.ts';
-import { ClassicMember, type ClassicMemberEffect, type ClassicMemberInput } from './classic-member.ts';
+import {
+  ClassicMember,
+  type ClassicMemberEffect,
+  type ClassicMemberInput,
+  type ClassicMemberOptions,
+} from './classic-member.ts';
 import { encodeAssignment, decodeAssignment, encodeSubscription, decodeSubscription } from './subscription-bytes.ts';
 
 const a = (...partitions: number[]): Assignment => assignmentOf(partitions.map((partition) => ['a', partition]));
 
+interface JoinResult {
+  readonly generationId: number;
+  readonly leader?: string;
+  /** The subscription of a second member. */
+  readonly other?: Buffer;
+  readonly errorCode?: number;
+  readonly skipAssignment?: boolean;
+}
+
 class Harness {
   now = 0;
-  /** The subscription from the member's last JoinGroup request. */
+  /** The subscription and the member ID from the member's last JoinGroup request. */
   subscription: Buffer = Buffer.alloc(0);
+  memberId = '';
   readonly #member: ClassicMember;
 
-  constructor(assignor: Assignor) {
+  constructor(assignor: Assignor, options: Partial<ClassicMemberOptions> = {}) {
     this.#member = new ClassicMember({
       groupId: 'g',
       instanceId: null,
@@ -28,7 +43,12 @@ class Harness {
       heartbeatIntervalMs: 3000,
       random: new SeededRandom(1),
       backoff: defaultBackoff,
+      ...options,
     });
+  }
+
+  get deadline(): number {
+    return this.#member.nextDeadline();
   }
 
   /** Feeds an input to the member and returns its effects as text. */
@@ -36,27 +56,29 @@ class Harness {
     const out: ClassicMemberEffect[] = [];
     this.#member.step(input, this.now, out);
     for (const effect of out) {
-      if (effect.kind === 'join') this.subscription = effect.request.protocols[0]?.metadata ?? this.subscription;
+      if (effect.kind !== 'join') continue;
+      this.memberId = effect.request.memberId;
+      this.subscription = effect.request.protocols[0]?.metadata ?? this.subscription;
     }
     return out.map(describeEffect).join('; ');
   }
 
   /** Advances the clock to the member's next deadline. */
   wait(): string {
-    this.now = this.#member.nextDeadline();
+    this.now = this.deadline;
     return this.step({ kind: 'tick' });
   }
 
-  join({ generationId, leader = 'm2', other }: { generationId: number; leader?: string; other?: Buffer }): string {
+  join({ generationId, leader = 'm2', other, errorCode = ErrorCode.NONE, skipAssignment = false }: JoinResult): string {
     const metadata = encodeSubscription({ topics: ['a'], owned: emptyAssignment, generationId: -1, rackId: null });
     const response = {
       throttleTimeMs: 0,
-      errorCode: 0,
+      errorCode,
       generationId,
       protocolType: 'consumer',
       protocolName: 'range',
       leader,
-      skipAssignment: false,
+      skipAssignment,
       memberId: 'm1',
       members: [
         { memberId: 'm1', groupInstanceId: null, metadata },
@@ -93,6 +115,8 @@ function describeEffect(effect: ClassicMemberEffect): string {
       );
       return `sync ${assignments.join(', ')}`.trimEnd();
     }
+    case 'runAssignor':
+      return `runAssignor ${effect.topics.join()}`;
     case 'end':
       return `end ${effect.errorCode}`;
     default:
@@ -274,4 +298,108 @@ test('a closing member backs off after a failed heartbeat, but leaves without de
   expect(member.wait()).toBe(heartbeat);
   member.step({ kind: 'noResponse' });
   expect(member.step({ kind: 'revoked' })).toContain('leave');
+});
+
+/** Returns a member that owns partition 0 in generation 1. */
+function stable(assignor: Assignor, options: Partial<ClassicMemberOptions> = {}): Harness {
+  const harness = new Harness(assignor, options);
+  harness.step({ kind: 'subscribed', topics: ['a', 'b'] });
+  harness.join({ generationId: 1 });
+  harness.sync(a(0));
+  return harness;
+}
+
+test('a member waits for its subscription, and then joins even if that is empty', () => {
+  const harness = new Harness(range);
+  expect([harness.step({ kind: 'tick' }), harness.deadline]).toEqual(['', Infinity]);
+  expect([harness.step({ kind: 'subscribed', topics: [] }), harness.deadline]).toEqual(['join', Infinity]);
+});
+
+test.each([
+  [['b', 'a'], ''],
+  [['a'], 'join'],
+  [['a', 'c'], 'join'],
+])('after the topics a and b, a subscription to %j leads to %j', (topics, effects) => {
+  expect(stable(cooperativeSticky).step({ kind: 'subscribed', topics })).toBe(effects);
+});
+
+test('only the leader rejoins for new partitions', () => {
+  expect(stable(range).step({ kind: 'topicsChanged', partitions: new Map([['a', 9]]) })).toBe('');
+});
+
+test.each([
+  ['MEMBER_ID_REQUIRED', 'join'],
+  ['COORDINATOR_NOT_AVAILABLE', 'findCoordinator'],
+  ['COORDINATOR_LOAD_IN_PROGRESS', ''],
+  ['GROUP_AUTHORIZATION_FAILED', `end ${ErrorCode.GROUP_AUTHORIZATION_FAILED}`],
+] as const)('%s for JoinGroup leads to %j', (error, effects) => {
+  const harness = new Harness(range);
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  expect(harness.join({ generationId: -1, errorCode: ErrorCode[error] })).toBe(effects);
+  expect(harness.memberId).toBe(error === 'MEMBER_ID_REQUIRED' ? 'm1' : '');
+});
+
+test.each([
+  ['ILLEGAL_GENERATION', 'm1'],
+  ['UNKNOWN_MEMBER_ID', ''],
+] as const)('after %s, a member rejoins as %j and claims no partition', (error, memberId) => {
+  const harness = stable(cooperativeSticky);
+  harness.wait();
+  expect([harness.beat(ErrorCode[error]), harness.memberId]).toEqual(['lose a:0; join', memberId]);
+  expect(decodeSubscription(harness.subscription)).toMatchObject({ owned: emptyAssignment, generationId: -1 });
+});
+
+test('a member ignores the assignment in a failed SyncGroup response, and rejoins', () => {
+  const harness = new Harness(range);
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  harness.join({ generationId: 1 });
+  expect([harness.sync(a(0), ErrorCode.NOT_COORDINATOR), harness.wait()]).toEqual(['findCoordinator', 'join']);
+  expect(harness.now).toBeLessThan(1000);
+  harness.join({ generationId: 2 });
+  expect(harness.sync(Buffer.alloc(0))).toBe('identify m1@2');
+});
+
+test('a returning static leader keeps the existing assignment', () => {
+  const harness = new Harness(range);
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  harness.join({ generationId: 1, leader: 'm1', skipAssignment: true });
+  expect(harness.step({ kind: 'metadataFetched', partitions: new Map([['a', 2]]) })).toBe('sync');
+});
+
+test('a closed static member revokes its partitions, but stays in the group', () => {
+  const harness = stable(cooperativeSticky, { instanceId: 'one' });
+  expect([harness.step({ kind: 'closed' }), harness.step({ kind: 'revoked' })]).toEqual(['revoke a:0', 'end 0']);
+  expect([harness.beat(ErrorCode.NOT_COORDINATOR), harness.deadline]).toEqual(['', Infinity]);
+});
+
+test('the leader runs the assignor that the group has chosen, and stops if it throws', () => {
+  const assign = (): never => {
+    throw new Error('bug');
+  };
+  const harness = new Harness(range, { assignors: [sticky, { ...range, assign }] });
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  harness.join({ generationId: 1, leader: 'm1' });
+  expect([harness.step({ kind: 'metadataFetched', partitions: new Map() }), harness.step({ kind: 'closed' })]).toEqual([
+    'fail',
+    '',
+  ]);
+});
+
+test('a raw assignor encodes the subscription, and assigns the topics that exist', () => {
+  const subscription = Buffer.from('custom');
+  const raw = {
+    name: 'range',
+    protocol: 'eager',
+    encodeSubscription: () => subscription,
+    assignRaw: () => Promise.resolve(new Map()),
+  } as const;
+  const harness = new Harness(range, { assignors: [raw] });
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  expect(harness.subscription).toBe(subscription);
+  harness.join({ generationId: 1, leader: 'm1' });
+  const partitions = new Map(Object.entries({ a: 2, missing: 0 }));
+  expect(harness.step({ kind: 'metadataFetched', partitions })).toBe('runAssignor a');
+  expect(harness.step({ kind: 'assignorResult', assignments: new Map([['m1', encodeAssignment(a(1))]]) })).toBe(
+    'sync m1 a:1',
+  );
 });

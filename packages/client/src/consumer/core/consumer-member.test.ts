@@ -11,11 +11,11 @@ class Harness {
   now = 0;
   readonly #member: ConsumerMember;
 
-  constructor(baseMs = defaultBackoff.baseMs) {
+  constructor(baseMs = defaultBackoff.baseMs, instanceId: string | null = null) {
     this.#member = new ConsumerMember({
       groupId: 'g',
       memberId: 'MMMMMMMMMMMMMMMMMMMMMQ',
-      instanceId: null,
+      instanceId,
       rackId: null,
       serverAssignor: null,
       rebalanceTimeoutMs: 300_000,
@@ -156,4 +156,54 @@ test('a member with a short first backoff retries soon while its coordinator loa
   harness.rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   expect(harness.wait()).toBe('heartbeat@0 owns() wants(a)');
   expect(harness.now).toBeLessThanOrEqual(12);
+});
+
+test.each([
+  ['NOT_COORDINATOR', 'findCoordinator'],
+  ['COORDINATOR_NOT_AVAILABLE', 'findCoordinator'],
+  ['UNRELEASED_INSTANCE_ID', ''],
+  ['COORDINATOR_LOAD_IN_PROGRESS', ''],
+] as const)('a member keeps its partitions after %s, and sends its full state', (error, effects) => {
+  const harness = joined();
+  harness.wait();
+  expect([harness.rejected(ErrorCode[error]), harness.wait()]).toEqual([effects, 'heartbeat@1 owns(0,1) wants(a)']);
+});
+
+test('after a fatal error, a member loses its partitions and accepts no more', () => {
+  const harness = joined();
+  harness.wait();
+  expect(harness.rejected(ErrorCode.FENCED_INSTANCE_ID)).toBe(`lose a:0,1; end ${ErrorCode.FENCED_INSTANCE_ID}`);
+  expect([harness.respond(2, [0]), harness.wait(), harness.now]).toEqual(['', '', Infinity]);
+});
+
+test('a member that is fenced during a revocation drops its target assignment', () => {
+  const harness = joined();
+  harness.wait();
+  harness.respond(1, [0, 2]);
+  harness.wait();
+  expect([harness.rejected(ErrorCode.UNKNOWN_MEMBER_ID), harness.step({ kind: 'closed' })]).toEqual([
+    'lose a:0,1',
+    'end 0',
+  ]);
+});
+
+test('a member without topics does not join, but stays once it has joined', () => {
+  const idle = new Harness();
+  expect([idle.wait(), idle.now, idle.step({ kind: 'closed' })]).toEqual(['', Infinity, 'end 0']);
+  expect(joined().step({ kind: 'subscribed', topics: [] })).toBe('heartbeat@1 owns(0,1) wants()');
+});
+
+test('a closing member stays in the group until its partitions are revoked', () => {
+  const harness = joined();
+  harness.step({ kind: 'closed' });
+  expect([harness.wait(), harness.respond(1)]).toEqual(['heartbeat@1 owns(same)', '']);
+  harness.step({ kind: 'revoked' });
+  expect(harness.step({ kind: 'noResponse' })).toBe('end 0');
+});
+
+test('a static member leaves with the epoch that keeps its assignment', () => {
+  const harness = new Harness(10, 'instance');
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  harness.respond(1);
+  expect(harness.step({ kind: 'closed' })).toBe('heartbeat@-2 owns(same)');
 });

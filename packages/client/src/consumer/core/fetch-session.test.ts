@@ -115,3 +115,40 @@ test('isAt is true only while the position matches the last requested offset', (
   zero.position++;
   expect(session.isAt(zero)).toBe(false);
 });
+
+test('only a new partition limit makes the next fetch a full one', () => {
+  const harness = new SessionHarness();
+  const partitions = [read(0)];
+  for (const [bytes, request] of [
+    [100, '0/0 0@0'],
+    [100, '7/1'],
+    [200, '7/0 0@0'],
+  ] as const) {
+    harness.session.setPartitionMaxBytes(bytes);
+    expect(harness.send(partitions)).toBe(request);
+    expect(harness.response(7)).toBe(true);
+  }
+});
+
+test('a partition that is removed before its first request is never listed', () => {
+  const harness = new SessionHarness();
+  const { session } = harness;
+  expect(session.isEmpty).toBe(true);
+  harness.send([read(0)]);
+  harness.response(7);
+  const brief = read(1);
+  session.set(brief);
+  session.delete(brief);
+  expect([session.next(), session.size, session.isEmpty]).toMatchObject([{ updated: [], forgotten: [] }, 1, false]);
+});
+
+test('one reassigned partition among other changes needs a full fetch', () => {
+  const harness = new SessionHarness();
+  harness.send([read(0)]);
+  harness.response(7);
+  expect(harness.send([read(0), read(1)])).toBe('7/0 0@0 1@0');
+});
+
+test('no response applies to a partition without a position', () => {
+  expect(new FetchSession().isAt({ ...read(0), position: undefined })).toBe(false);
+});

@@ -1,3 +1,4 @@
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { Progress, type OffsetRange } from './progress.ts';
 
@@ -38,4 +39,35 @@ test('an abandoned range of records blocks later commits and cannot be marked as
   expect(progress.hasAbandoned).toBe(false);
   progress.release(second);
   expect([progress.committable, progress.hasAbandoned]).toEqual([2, true]);
+});
+
+test.each([
+  [0, 1, 2],
+  [0, 2, 1],
+  [1, 0, 2],
+  [1, 2, 0],
+  [2, 0, 1],
+  [2, 1, 0],
+])('no commit passes an unprocessed range if %i, %i and %i finish while more are delivered', (...order) => {
+  const progress = new Progress(0);
+  const ranges = [0, 1, 2].map((from) => deliver(progress, from, from + 1));
+  const unprocessed = new Set([0, 1, 2, 3, 4, 5, 6]);
+  for (const index of [...order, 3, 4, 5]) {
+    // Neither an offset beyond the range nor a repeated call affects other ranges.
+    for (const offset of [100, 200]) progress.markProcessed(must(ranges[index]), offset);
+    unprocessed.delete(index);
+    ranges.push(deliver(progress, progress.next, progress.next + 1));
+    expect(progress.committable).toBe(Math.min(...unprocessed));
+  }
+});
+
+test('skipped offsets are committable once the records before them are processed', () => {
+  const progress = new Progress(0);
+  const range = deliver(progress, 0, 2);
+  progress.skipTo(5);
+  progress.skipTo(3);
+  expect(progress.committable).toBe(0);
+  progress.markProcessed(range);
+  expect(progress.committable).toBe(5);
+  expect(() => deliver(progress, 4, 6)).toThrow('offset order');
 });

@@ -1,7 +1,8 @@
-import { SeededRandom, type Millis } from '@tidelog/base';
+import { Chunks, SeededRandom, type Millis } from '@tidelog/base';
+import { ErrorCode, recordsOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Batch } from './batch.ts';
-import { RefreshBackoff, splitBatch } from './produce-retries.ts';
+import { produceOutcome, RefreshBackoff, splitBatch } from './produce-retries.ts';
 
 const withoutJitter = Object.assign(new SeededRandom(1), { next: () => 0.5 });
 
@@ -60,4 +61,48 @@ test('an atomic group exceeds the batch size, and a split keeps each group in on
     [1, [0]],
     [4, [0]],
   ]);
+});
+
+test.each([
+  ['NONE', 1, undefined, 'delivered'],
+  ['DUPLICATE_SEQUENCE_NUMBER', 1, undefined, 'delivered'],
+  ['OUT_OF_ORDER_SEQUENCE_NUMBER', 1, undefined, 'newEpoch'],
+  ['UNKNOWN_PRODUCER_ID', 1, undefined, 'newEpoch'],
+  ['INVALID_PRODUCER_EPOCH', 1, undefined, 'newEpoch'],
+  ['MESSAGE_TOO_LARGE', 2, undefined, 'split'],
+  ['RECORD_LIST_TOO_LARGE', 2, undefined, 'split'],
+  ['MESSAGE_TOO_LARGE', 1, undefined, 'rejected'],
+  ['MESSAGE_TOO_LARGE', 2, 1, 'rejected'],
+  ['INVALID_RECORD', 2, undefined, 'rejected'],
+  ['INVALID_RECORD', 2, 1, 'rejected'],
+  ['INVALID_RECORD', 2, 2, 'split'],
+  ['INVALID_TIMESTAMP', 2, 2, 'split'],
+  ['NOT_LEADER_OR_FOLLOWER', 1, undefined, 'retry'],
+  ['TOPIC_AUTHORIZATION_FAILED', 1, undefined, 'rejected'],
+] as const)('%s for %i records in %s atomic groups means %s', (error, records, groups, outcome) => {
+  expect(produceOutcome(ErrorCode[error], records, groups)).toBe(outcome);
+});
+
+test.each([
+  [2, [2, 1]],
+  [9, [1, 1, 1]],
+])('a split into at most %i closed parts keeps the records, their order and their receipts', (maxParts, counts) => {
+  const batch = new Batch(0);
+  const delivered: string[] = [];
+  for (const [timestamp, key] of ['a', 'b', 'c'].entries()) {
+    const receipt = { onDelivered: (offset: number) => delivered.push(`${key}@${offset}`), onFailed: () => undefined };
+    batch.append({ key, value: 'v', headers: [['name', key]], timestamp }, Infinity, receipt);
+  }
+  const contentOf = (one: Batch) =>
+    Array.from(recordsOf(Chunks.of(one.toBytes(false))), ({ key, value, headers, timestamp }) => ({
+      key,
+      value,
+      headers,
+      timestamp,
+    }));
+  const parts = splitBatch(batch, maxParts);
+  expect(parts).toMatchObject(counts.map((count) => ({ count, isOpen: false })));
+  expect(parts.flatMap(contentOf)).toEqual(contentOf(batch));
+  for (const part of parts) part.deliver(delivered.length, { logAppendTimeMs: -1, logStartOffset: 0 });
+  expect(delivered).toEqual(['a@0', 'b@1', 'c@2']);
 });

@@ -20,3 +20,15 @@ test('the time without a leader adds to that of earlier failures', () => {
   clock.onLeaderLookup(35, 1);
   expect(clock.deadlineOf(0, 40)).toBe(Infinity);
 });
+
+test('a batch expires once the failures since the last reset span its timeout', () => {
+  const clock = new RetryClock();
+  clock.own.onFailure(0, 40);
+  clock.leader.onFailure(0, 40);
+  expect(clock.deadlineOf(0, 40)).toBe(40);
+  clock.onLeaderLookup(45, undefined);
+  clock.reset(50);
+  expect(clock.deadlineOf(0, 40)).toBe(Infinity);
+  for (const now of [60, 70]) clock.onLeaderLookup(now, undefined);
+  expect(clock.deadlineOf(0, 40)).toBe(100);
+});

@@ -1,6 +1,7 @@
 import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { planFailure, type JobBackoff } from './retry-policy.ts';
+import { RetryLater, UnrecoverableError } from './job-errors.ts';
+import { decodeBackoff, encodeBackoff, planFailure, type JobBackoff } from './retry-policy.ts';
 
 const plan = (attempt: number, backoff: JobBackoff, error: unknown = new Error('failed')) =>
   planFailure(error, attempt, { attempts: 10_000, backoff }, new SeededRandom(attempt));
@@ -35,4 +36,23 @@ test('a job is dead if its backoff function throws or returns no delay', () => {
 test('describes thrown values that are not errors, and truncates long messages', () => {
   const reasons = [null, Object.create(null), 'x'.repeat(5000)].map((error) => plan(10_000, {}, error));
   expect(reasons).toMatchObject(['null', '{}', 'x'.repeat(1000)].map((reason) => ({ reason })));
+});
+
+test.each([
+  [new Error('failed'), 4, { kind: 'retry', delay: { delayMs: 40 } }],
+  [new Error('failed'), 5, { kind: 'dead' }],
+  [new UnrecoverableError('failed'), 1, { kind: 'dead' }],
+  [new RetryLater({ delayMs: 7 }), 5, { kind: 'postpone', delay: { delayMs: 7 } }],
+])('%s in attempt %i of 5 leads to %j', (error, attempt, outcome) => {
+  const policy = { attempts: undefined, backoff: (failed: number) => 10 * failed };
+  expect(planFailure(error, attempt, policy, new SeededRandom(1))).toMatchObject(outcome);
+});
+
+test.each<[JobBackoff, object | undefined]>([
+  [{}, { baseMs: 1000, maxMs: 3_600_000 }],
+  [{ baseMs: 5e6 }, { baseMs: 5e6, maxMs: 5e6 }],
+  [{ maxMs: NaN }, undefined],
+  [() => 1, undefined],
+])('a job stores the backoff %o as %o', (backoff, stored) => {
+  expect(decodeBackoff(encodeBackoff(backoff))).toEqual(stored);
 });

@@ -198,3 +198,144 @@ test('a batch whose codec the runtime lacks is not reported as corrupt', () => {
   withoutZstd(() => scenario.acquire([batch], 0, 0));
   expect(scenario.out.at(-1)).toMatchObject({ kind: 'report', error: { code: 'UNSUPPORTED_COMPRESSION_TYPE' } });
 });
+
+const timedOut = new KafkaError('REQUEST_TIMED_OUT', 'no response');
+
+/** Returns a scenario in which the member holds the offsets 0, 1 and 2. */
+function holding() {
+  const scenario = new Scenario();
+  const [first, second, third] = scenario.acquire([batchOf(0, 1, 2)], 0, 2);
+  const { session, out } = scenario;
+  out.length = 0;
+  /** Takes the effects since the last call. */
+  const effects = (): string[] => out.splice(0).map(describeEffect);
+  return { scenario, session, out, effects, first: must(first), second: must(second), third: must(third) };
+}
+
+function describeEffect(effect: SessionEffect): string {
+  if ('locks' in effect) return `${effect.kind} ${effect.locks.map(({ record }) => record.offset).join()}`;
+  if (effect.kind !== 'settle') return effect.kind;
+  return `${effect.error === undefined ? 'confirm' : 'fail'} ${[...effect.acknowledgements.types.keys()].join()}`;
+}
+
+test.each([
+  ['a ShareAcknowledge', {}, ['confirm 0']],
+  ['a ShareFetch', {}, ['confirm 0']],
+  ['a ShareAcknowledge', { errorCode: ErrorCode.INVALID_RECORD_STATE }, ['fail 0']],
+  ['a ShareFetch', { acknowledgeErrorCode: ErrorCode.INVALID_RECORD_STATE }, ['fail 0']],
+  ['a ShareFetch', { errorCode: ErrorCode.KAFKA_STORAGE_ERROR }, ['confirm 0', 'report']],
+  ['a ShareFetch', { partitionIndex: 9 }, ['fail 0']],
+  ['a ShareAcknowledge', { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }, ['fail 0', 'lose 1,2']],
+])('an acknowledgement in %s with the result %j leads to %j', (api, result, expected) => {
+  const { scenario, session, effects, first } = holding();
+  session.acknowledge(first, 'accept');
+  scenario.respond(session.nextRequest(api === 'a ShareFetch' ? quota : undefined), result);
+  expect(effects()).toEqual(expected);
+  expect(session.acknowledge(first, 'release')).toMatchObject({ code: 'INVALID_ARGUMENT' });
+});
+
+test.each(['no response', 'an error'])(
+  '%s to a request ends the session with all its locks and acknowledgements',
+  (failure) => {
+    const { scenario, session, out, effects, first, second } = holding();
+    session.acknowledge(first, 'accept');
+    const request = must(session.nextRequest(quota));
+    session.acknowledge(second, 'accept');
+    if (failure === 'no response') session.onFailure(request, timedOut, 0, out);
+    else session.onResponse(request, { errorCode: ErrorCode.SHARE_SESSION_NOT_FOUND } as ShareResponse, 0, out);
+    expect(effects()).toEqual(['fail 0', 'lose 2', 'fail 1', 'disconnect', 'report']);
+    scenario.respond(request);
+    session.onFailure(request, timedOut, 0, out);
+    expect(effects()).toEqual([]);
+    const retryAt = session.nextDeadline(0);
+    expect([session.candidate(0), session.candidate(retryAt)]).toMatchObject([
+      { canFetch: false, hasBacklog: false },
+      { canFetch: true },
+    ]);
+    expect(retryAt).toBeLessThan(1000);
+    expect([session.heldCount, scenario.acquire([batchOf(0)], 0, 0).length]).toEqual([0, 1]);
+  },
+);
+
+test('a failed renewal loses only its own lock', () => {
+  const { scenario, session, effects, second } = holding();
+  session.acknowledge(second, 'renew');
+  scenario.respond(session.nextRequest(undefined), { errorCode: ErrorCode.INVALID_RECORD_STATE });
+  expect([effects(), session.heldCount]).toEqual([['lose 1', 'fail 1'], 2]);
+});
+
+test('a late acknowledgement ends the lock of a record that was acquired again meanwhile', () => {
+  const { scenario, session, effects, first } = holding();
+  const poll = session.nextRequest(quota);
+  session.acknowledge(first, 'release');
+  scenario.respond(poll, { records: Chunks.of(batchOf(0)), acquiredRecords: [{ firstOffset: 0, lastOffset: 0 }] });
+  scenario.respond(session.nextRequest(undefined));
+  expect(effects()).toEqual(['deliver 0', 'lose 0', 'confirm 0']);
+});
+
+test('a closing session sends its last acknowledgements, and delivers nothing more', () => {
+  const { scenario, session, out, effects, first } = holding();
+  const poll = session.nextRequest(quota);
+  session.acknowledge(first, 'accept');
+  session.close(out);
+  const last = session.nextRequest(undefined);
+  scenario.respond(poll, { records: Chunks.of(batchOf(3)), acquiredRecords: [{ firstOffset: 3, lastOffset: 3 }] });
+  scenario.respond(last);
+  expect(effects()).toEqual(['lose 1,2', 'confirm 0', 'disconnect']);
+  expect([last?.epoch, session.candidate(0), session.nextRequest(quota)]).toEqual([-1, undefined, undefined]);
+});
+
+test('a revoked partition is acknowledged without a fetch, and the next fetch forgets it', () => {
+  const { scenario, session, first } = holding();
+  session.assign([{ topic: 't', topicId, partition: 1 }]);
+  session.acknowledge(first, 'accept');
+  const acknowledgement = session.nextRequest(quota);
+  expect(acknowledgement).toMatchObject({ fetch: undefined, fetched: [], forgotten: [] });
+  scenario.respond(acknowledgement);
+  const { fetched, forgotten } = must(session.nextRequest(quota));
+  expect([[...fetched], forgotten]).toMatchObject([[{ name: 't-1' }], [{ partition: 0 }]]);
+});
+
+test('only a returned record is reported as undelivered', () => {
+  const { session, first, second, third } = holding();
+  session.acknowledge(first, 'release');
+  for (const lock of [second, third]) session.acknowledge(lock, 'return');
+  expect(first.partition.unsent?.toBatches()).toEqual([
+    { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [release] },
+    { firstOffset: 1, lastOffset: 2, acknowledgeTypes: [release], isUndelivered: true },
+  ]);
+});
+
+test('the records between acquired ranges belong to other members', () => {
+  const { scenario, session, effects } = holding();
+  const acquiredRecords = [7, 3, 5].map((offset) => ({ firstOffset: offset, lastOffset: offset }));
+  scenario.respond(session.nextRequest(quota), { records: Chunks.of(batchOf(3, 4, 5, 6, 7)), acquiredRecords });
+  expect([effects(), session.nextRequest(undefined)]).toEqual([['deliver 3,5,7'], undefined]);
+});
+
+test('a lock is renewed once, when it is due or almost due', () => {
+  const { scenario, session, out, first } = holding();
+  for (const [offset, now] of [
+    [3, 100],
+    [4, 101],
+  ] as const) {
+    const acquiredRecords = [{ firstOffset: offset, lastOffset: offset }];
+    scenario.respond(session.nextRequest(quota), { records: Chunks.of(batchOf(offset)), acquiredRecords }, now);
+  }
+  expect([9999, 10_000].map((now) => session.needsRenewal(first, now))).toEqual([false, true]);
+  session.checkLocks(10_000, out);
+  expect([acknowledgementsOf(session.nextRequest(quota)), session.nextDeadline(10_000)]).toEqual([
+    [[0, 3, renew]],
+    10_101,
+  ]);
+});
+
+test('a session reports its backlog and its fetch in flight', () => {
+  const { scenario, session } = holding();
+  const poll = session.nextRequest(quota);
+  expect(session.candidate(0)).toEqual({ canFetch: false, hasBacklog: true, requested: 10 });
+  scenario.respond(poll);
+  expect(session.candidate(0)).toEqual({ canFetch: true, hasBacklog: false, requested: 0 });
+  session.assign([]);
+  expect(session.candidate(0)).toBeUndefined();
+});

@@ -19,3 +19,9 @@ test('a sharded map has the same entries as a Map, and counts their bytes', () =
     pairs.reduce((sum, [id, value]) => sum + entryOverheadBytes + id.length + value.length, 0),
   );
 });
+
+test('the growth of an entry is the difference to its current value', () => {
+  const entries = new EntryMap<string>((value) => value.length);
+  entries.put('k', 'ab');
+  expect(entries.growthOf('k', 'abcde')).toBe(3);
+});

@@ -30,3 +30,13 @@ test('keyless records stick to one partition until a batch is full, then switch'
   expect([...(runs[0] as Set<number>)]).not.toEqual([...(runs[1] as Set<number>)]);
   expect(sticky.next([1], 25)).toBe(1);
 });
+
+test('every byte of a long non-ASCII key counts', () => {
+  const key = '猫'.repeat(400);
+  expect(choosePartition(key, 1000)).toBe(choosePartition(Buffer.from(key), 1000));
+});
+
+test('a keyless record goes to a random candidate, which must still have a leader', () => {
+  const sticky = new StickyPartition(100, () => 0.9);
+  expect([sticky.next([1, 2, 3], 1), sticky.next([1, 2], 100), sticky.next([2], 1)]).toEqual([3, 2, 2]);
+});
