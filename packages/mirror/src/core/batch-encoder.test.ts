@@ -103,3 +103,74 @@ test.each([
   expect(spans).toHaveLength(batchCount);
   expect(Math.max(...spans)).toBeLessThanOrEqual(maxOffsetsPerBatch);
 });
+
+test.each([
+  ['starts before the position', [0, 1], 1, [{ offset: 1, count: 1 }]],
+  [
+    'has a gap',
+    [0, 2],
+    0,
+    [
+      { offset: 0, count: 1 },
+      { offset: 2, count: 1 },
+    ],
+  ],
+])('a large batch that %s does not pass through', (_, offsets, position, ranges) => {
+  const records = offsets.map((offset) => ({ ...record(), value: Buffer.alloc(300_000), offset }));
+  expect(new BatchEncoder({}).encode(fetched({ records }), at(position)).ranges).toEqual(ranges);
+});
+
+test('aborted records are skipped, but advance the position', () => {
+  const input = fetched({
+    records: [record()],
+    producerId: 7,
+    producerEpoch: 0,
+    baseSequence: 0,
+    isTransactional: true,
+  });
+  const encoded = new BatchEncoder({}).encode(
+    { ...input, abortedTransactions: [{ producerId: 7, firstOffset: 0 }] },
+    at(0),
+  );
+  expect(encoded).toMatchObject({ batches: [], ranges: [], last: { nextOffset: 1 } });
+});
+
+test('a response without a complete batch at the position does not move it', () => {
+  for (const records of [null, Chunks.of(Buffer.alloc(16)), fetched({ records: [record()] }).records])
+    expect(new BatchEncoder({}).encode({ records, abortedTransactions: null }, at(1))).toEqual({
+      batches: [],
+      ranges: [],
+      last: undefined,
+    });
+});
+
+test('the records before a corrupt batch do not reach the next partition', () => {
+  const encoder = new BatchEncoder({});
+  const bytes = Buffer.concat([0, 1].map((baseOffset) => buildBatch({ baseOffset, records: [record()] })));
+  bytes[bytes.length - 1] = 0xff;
+  expect(() => encoder.encode({ records: Chunks.of(bytes), abortedTransactions: null }, at(0))).toThrow('corrupt');
+  const records = [record()];
+  expect(decoded(encoder.encode(fetched({ records }), at(0)))).toEqual(records);
+});
+
+test.each([true, false])('deleted offsets become a gap only if offsets are kept (%s)', (keepsOffsets) => {
+  expect(new BatchEncoder({}).encodeDeleted(9, { ...at(4), keepsOffsets })).toMatchObject({
+    batches: keepsOffsets ? [{ offsetCount: 5 }] : [],
+    last: { nextOffset: 9, partitionLeaderEpoch: -1 },
+  });
+});
+
+test('a joined batch has the header that a producer would write', () => {
+  const records = [-1, 0, -1].map((timestamp) => ({ ...record(), timestamp }));
+  const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
+  const { batches } = new BatchEncoder({}).encode(fetched({ records, baseOffset: 7 }), at(7));
+  expect(batches.map((batch) => seal(batch, producer, 0))).toEqual([
+    buildBatch({ records, ...producer, partitionLeaderEpoch: -1 }),
+  ]);
+});
+
+test('joined batches stay within the size limit, including their added headers', () => {
+  const encoder = new BatchEncoder({ headers: [{ name: 'site', value: 'x'.repeat(100) }] });
+  const { batches } = encoder.encode(fetched({ records: [record(100), record(100), record(100)] }), at(0, 700));
+  expect(batches.map(({ recordCount }) => recordCount)).toEqual([2, 1]);
+});

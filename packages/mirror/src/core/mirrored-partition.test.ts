@@ -1,4 +1,5 @@
 import { zeroUuid } from '@tidelog/base';
+import { KafkaError } from '@tidelog/client';
 import { BatchHeader, buildBatch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { gapBatch } from './batch-builder.ts';
@@ -6,6 +7,7 @@ import { firstCheckpoint, type Checkpoint } from './checkpoint.ts';
 import { MirroredPartition } from './mirrored-partition.ts';
 import { OffsetMap } from './offset-map.ts';
 import { reasons } from './problems.ts';
+import { gapsKey } from './topic-settings.ts';
 
 /** Returns a partition after a restart. It has planned the source offsets 100 to 109, and may have sent them. */
 function restarted({ merge = false, copied = 0, ...changes }: Partial<Checkpoint> & { merge?: boolean } = {}) {
@@ -156,4 +158,163 @@ test('an acknowledgment at another offset shows a foreign record', () => {
 test('offsets have changed if a record or only the end has another offset', () => {
   const hasChanged = (copied: number, nextOffset: number) => restarted({ copied, nextOffset }).hasChangedOffsets;
   expect([hasChanged(100, 110), hasChanged(100, 111), hasChanged(101, 111)]).toEqual([false, true, true]);
+});
+
+const fourRecords = { ...gapBatch(4), recordCount: 4, size: 1000 };
+const fetchedUpTo = (nextOffset: number, ...ranges: { offset: number; count: number }[]) => ({
+  ranges,
+  last: { nextOffset, partitionLeaderEpoch: 4 },
+});
+
+/** Returns a partition that has planned the source offsets 110 to 119, and sent none of them. */
+function planned(): MirroredPartition {
+  const partition = restarted({ planned: 0 });
+  partition.onLocated(0, 0);
+  partition.plan(fetchedUpTo(120, { offset: 110, count: 10 }), 130);
+  return partition;
+}
+
+test.each([
+  { merge: false, baseOffset: 5 },
+  { merge: true, baseOffset: 70 },
+])('an acknowledgment advances the position and the sequence number: %j', ({ merge, baseOffset }) => {
+  const partition = restarted({ merge, copied: 5, base: 2 });
+  partition.onFailure('failed', 0);
+  partition.onAcknowledged(fourRecords, { baseOffset, logStartOffset: 0 }, 0);
+  expect(partition).toMatchObject({
+    position: 104,
+    acknowledgedRecords: 4,
+    problem: undefined,
+    checkpoint: { searchFrom: baseOffset + 4 },
+  });
+  expect(new BatchHeader(partition.seal(gapBatch(1), 0), 0)).toMatchObject({ producerId: 7, baseSequence: 7 });
+  expect([102, 108].map((offset) => partition.translate(offset))).toEqual([7, 9]);
+});
+
+test.each([
+  { logStartOffset: 128, firstPage: 0 },
+  { logStartOffset: 129, firstPage: 1 },
+  { logStartOffset: 129, merge: true, firstPage: 0 },
+])(
+  'the map keeps the last deleted record, and the recent records of a merge: %j',
+  ({ logStartOffset, merge = false, firstPage }) => {
+    const partition = restarted({ merge, planned: 200 });
+    for (let number = 1; number < 200; number++) partition.map.append(number, 100 + 2 * number);
+    partition.onAcknowledged(gapBatch(150), { baseOffset: 0, logStartOffset }, 0);
+    partition.onAcknowledged(gapBatch(1), { baseOffset: 150, logStartOffset }, 0);
+    expect(partition.map.extent[0]).toBe(firstPage);
+  },
+);
+
+test('a longer fetch keeps the planned numbers, and numbers the records after them', () => {
+  const partition = restarted();
+  partition.plan(fetchedUpTo(125, { offset: 100, count: 10 }, { offset: 120, count: 3 }), 200);
+  expect(partition.checkpoint).toMatchObject({ producerEpoch: 0, planned: 13, nextOffset: 125, lastEpoch: 4 });
+  partition.plan(fetchedUpTo(125, { offset: 100, count: 10 }, { offset: 120, count: 5 }), 200);
+  expect(partition.map.takeChanges()).toEqual([{ index: 0, text: '0,100,10,20' }]);
+  expect(partition).toMatchObject({ needsProducerId: false, keepsOffsets: false, firstOffset: 0, lag: 100 });
+});
+
+test('a discarded plan leaves no number in the map, and restarts the sequence numbers', () => {
+  const partition = restarted({ copied: 5 });
+  partition.map.append(8, 150);
+  partition.plan(fetchedUpTo(160, { offset: 150, count: 7 }), 200);
+  expect([partition.position, partition.checkpoint.base, partition.map.offsetOf(8)]).toEqual([150, 5, 153]);
+  expect(() => restarted({ base: 2, searchFrom: 2 }).onTargetEnd(0, [])).toThrow(reasons.rolledBack);
+});
+
+test('the position passes offsets without visible records', () => {
+  const partition = restarted({ planned: 0 });
+  partition.plan(fetchedUpTo(115), 200);
+  expect(partition.position).toBe(115);
+});
+
+test.each([
+  ['REQUEST_TIMED_OUT', '', true, true],
+  ['OUT_OF_ORDER_SEQUENCE_NUMBER', '', true, true],
+  ['INVALID_RECORD', gapsKey, true, true],
+  ['TOPIC_AUTHORIZATION_FAILED', '', false, false],
+  ['INVALID_RECORD', '', false, false],
+] as const)(
+  'after %s %j, a record may have arrived: %s, and the problem is transient: %s',
+  (code, message, isUncertain, isTransient) => {
+    const partition = planned();
+    partition.onProduceFailed({ ...fourRecords, recordCount: 1 }, new KafkaError(code, message), 0);
+    expect([partition.isUncertain(0), partition.problem?.isTransient]).toEqual([isUncertain, isTransient]);
+    expect([partition.isLocated(0, 0), partition.isDue(99), partition.isDue(100)]).toEqual([false, false, true]);
+  },
+);
+
+test('a rejected batch is halved, and the limit recovers slowly until an operator fixes the cause', () => {
+  const partition = planned();
+  partition.onProduceFailed(fourRecords, new KafkaError('MESSAGE_TOO_LARGE', ''), 0);
+  expect([partition.maxBatchBytes, partition.isDue(0)]).toEqual([500, true]);
+  partition.onAcknowledged(fourRecords, { baseOffset: 0, logStartOffset: 0 }, 0);
+  for (let round = 0; round < 2; round++) {
+    partition.plan(fetchedUpTo(120, { offset: 114, count: 6 }), 130);
+    expect(partition.maxBatchBytes).toBeCloseTo(550);
+    partition.onFailure('rejected', 0);
+  }
+  partition.onAcknowledged(fourRecords, { baseOffset: 4, logStartOffset: 0 }, 0);
+  expect(partition.maxBatchBytes).toBe(1_000_000);
+});
+
+test.each([
+  ['records', fetchedUpTo(111, { offset: 110, count: 1 }), 200, false],
+  ['only markers', fetchedUpTo(111), 200, true],
+  ['nothing despite a lag', { ranges: [], last: undefined }, 200, false],
+  ['nothing at the end', { ranges: [], last: undefined }, 110, true],
+])(
+  'a failure ends without an acknowledgment only if nothing is left to send: a fetch of %s',
+  (_, fetched, end, hasEnded) => {
+    const partition = restarted({ planned: 0 });
+    partition.onFailure('failed', 0);
+    partition.plan(fetched, end);
+    expect(partition.problem === undefined).toBe(hasEnded);
+  },
+);
+
+test('each side is checked again after a leader change, and the target also periodically', () => {
+  const partition = planned();
+  partition.onValidated(4, 120);
+  expect([partition.isValidated(4), partition.isValidated(5)]).toEqual([true, false]);
+  expect([partition.isLocated(0, 0), partition.isLocated(1, 0), partition.isLocated(0, 1)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect([partition.isUncertain(0), partition.isUncertain(1)]).toEqual([false, true]);
+});
+
+test('only a known epoch shows a truncation, and epoch 0 is one', () => {
+  restarted({ lastEpoch: -1 }).onValidated(0, 0);
+  restarted().onValidated(-1, -1);
+  expect(() => restarted().onValidated(0, 110)).toThrow(reasons.truncated);
+  const partition = restarted({ lastEpoch: 0 });
+  expect(() => partition.onValidated(1, 0)).toThrow(reasons.truncated);
+  expect(partition.problem?.reason).toContain(reasons.truncated);
+});
+
+test('a migration is located without a read if nothing has arrived, and also if all records have been deleted', () => {
+  const partition = restarted();
+  expect([partition.onTargetEnd(0, []), partition.onTargetEnd(10, [])]).toEqual([undefined, 9]);
+  expect([partition.onTargetBatches(10, []), partition.position]).toEqual(['located', 110]);
+});
+
+test('deleted offsets add to the lost ones, and do not change whether offsets are kept', () => {
+  const partition = restarted({ lost: 1 });
+  expect([partition.onOutOfRange(90, 100), partition.onOutOfRange(103, 200)]).toEqual([0, 3]);
+  expect(partition).toMatchObject({ keepsOffsets: false, checkpoint: { lost: 4 } });
+  expect(restarted({ gaps: { firstOffset: 5, countedUntil: 5 } })).toMatchObject({
+    keepsOffsets: true,
+    firstOffset: 5,
+  });
+});
+
+test("after the cutover, nothing is copied and the target's new records do not count as copies", () => {
+  const partition = restarted();
+  partition.onInspected(110, 10);
+  partition.becomeCutOver();
+  partition.onInspected(110, 50);
+  expect([partition.checkpoint.copied, partition.isDue(0), partition.problem]).toEqual([10, false, undefined]);
 });

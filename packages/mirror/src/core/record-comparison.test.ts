@@ -1,5 +1,5 @@
 import { Chunks, must, zeroUuid } from '@tidelog/base';
-import { buildBatch, recordsOf, type Record } from '@tidelog/protocol';
+import { buildBatch, recordsOf, type Record, type RecordInput } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { firstCheckpoint } from './checkpoint.ts';
 import { MirroredPartition } from './mirrored-partition.ts';
@@ -7,19 +7,27 @@ import { OffsetMap } from './offset-map.ts';
 import { RecordComparison } from './record-comparison.ts';
 import type { Settings } from './topic-settings.ts';
 
-/** Returns a comparison of the offsets 0 to 9, whose records are older than retention.ms at any later time. */
-function comparisonOf(policy: string, targetPolicy = policy): RecordComparison {
+/** Returns a comparison of the offsets 0 to 9. By default, their records are older than retention.ms. */
+function comparisonOf(
+  policy: string,
+  targetPolicy = policy,
+  { retentionMs = 0, retentionBytes = -1, generation = 0, start = 0 } = {},
+): RecordComparison {
   const first = firstCheckpoint({ targetPartition: 0, producerId: 7, sourceStart: 10, targetEnd: 0 }, undefined);
   const source = { topic: 'orders', topicId: zeroUuid, partition: 0 };
   const partition = new MirroredPartition(
     source,
     zeroUuid,
-    { ...first, copied: 10, planned: 10 },
+    { ...first, copied: 10, planned: 10, generation, start },
     new OffsetMap(0, ['0,0']),
     {},
   );
   const settingsOf = (value: string): Settings =>
-    ({ 'cleanup.policy': { value }, 'retention.ms': { value: '0' } }) as unknown as Settings;
+    ({
+      'cleanup.policy': { value },
+      'retention.ms': { value: String(retentionMs) },
+      'retention.bytes': { value: String(retentionBytes) },
+    }) as unknown as Settings;
   return new RecordComparison(partition, settingsOf(policy), settingsOf(targetPolicy));
 }
 
@@ -80,3 +88,47 @@ test.each([
   expect(comparison.difference).toBe('the record at source offset 2 is missing on the target');
   expect(comparison.hasDiverged).toBe(hasDiverged);
 });
+
+const header = { key: Buffer.from('name'), value: null };
+
+test.each<[string, Partial<RecordInput>]>([
+  ['nothing', {}],
+  ['its timestamp', { timestamp: 1 }],
+  ['its key', { key: Buffer.alloc(0) }],
+  ['its value', { value: null }],
+  ['a header', { headers: [header, { ...header, value: Buffer.alloc(0) }] }],
+  ['an added header', { headers: [header, header, header] }],
+])('a copy that differs in %s is judged by its content', (difference, changes) => {
+  const fields = { key: null, value: Buffer.alloc(0), timestamp: 0, headers: [header, header] };
+  const [original, copy] = recordsOf(Chunks.of(buildBatch({ records: [fields, { ...fields, ...changes }] })));
+  const comparison = comparisonOf('delete');
+  comparison.onPair(must(original), must(copy));
+  comparison.onTargetSize(100);
+  expect(comparison).toMatchObject({
+    hasFailed: difference !== 'nothing',
+    needsLaterRecords: false,
+    hasExpired: false,
+  });
+});
+
+test.each([
+  { retentionMs: 999, hasExpired: true },
+  { retentionMs: 1000, hasExpired: false },
+  { retentionMs: -1, hasExpired: false },
+  { generation: 1, start: 3, hasExpired: true },
+  { generation: 3, start: 3, hasExpired: true },
+  { generation: 1, start: 2, hasExpired: false },
+  { generation: 2, start: 3, hasExpired: false },
+  { retentionBytes: 0, hasExpired: true },
+  { retentionBytes: 200, hasExpired: true },
+  { retentionBytes: 201, hasExpired: false },
+  { retentionBytes: 900, policy: 'compact,delete', hasExpired: true },
+])(
+  'a target of 100 bytes may have deleted a record only for its retention or before a rollback: %j',
+  ({ hasExpired, policy = 'delete', ...options }) => {
+    const comparison = comparisonOf(policy, policy, { retentionMs: -1, ...options });
+    comparison.onOnlyOnSource(record(2, 'a'), 3, 1000);
+    comparison.onTargetSize(100);
+    expect(comparison).toMatchObject({ hasExpired, hasDiverged: !hasExpired, needsLaterRecords: !hasExpired });
+  },
+);
