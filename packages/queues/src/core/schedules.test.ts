@@ -1,7 +1,7 @@
-import { buildBatch } from '@tidelog/protocol';
+import { buildBatch, ProtocolError } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { Decision, ScheduleValue } from './queue-records.ts';
-import { Schedules, type Definition, type Schedule, type Wait } from './schedules.ts';
+import { scheduleBytesOf, Schedules, type Definition, type Schedule, type Wait } from './schedules.ts';
 
 const template = buildBatch({ records: [{ key: Buffer.from('s'), value: Buffer.from('1'), timestamp: 0 }] });
 const owner = { principal: 'User:a', clientId: '', remoteAddress: '', listenerName: '' };
@@ -91,4 +91,84 @@ test('the schedules of one quota do not wait behind those of another, also after
   fire(hourMs + 1000, (id) => id[0]);
   expect(fireDue(schedules, hourMs + 2000, ({ id }) => id.startsWith('a')).fired).toEqual(['b1', 'b2']);
   expect(fireDue(schedules, hourMs + 3000, () => false).fired).toEqual(['a1', 'a2']);
+});
+
+test.each<[string, Partial<Definition>]>([
+  ['no ID', { id: '' }],
+  ['an ID that starts with NUL', { id: '\0t' }],
+  ['a long ID', { id: 'x'.repeat(201) }],
+  ['a short interval', { cron: '', everyMs: 999 }],
+  ['both kinds of times', { everyMs: 1000 }],
+  ['no job', { template: buildBatch({ records: [], lastOffset: 0 }) }],
+  [
+    'a large job',
+    { template: buildBatch({ records: [{ key: Buffer.from('s'), value: Buffer.alloc(16_384), timestamp: 0 }] }) },
+  ],
+])('a schedule with %s is rejected', (_, definition) => {
+  expect(() => declared(definition)).toThrow(ProtocolError);
+});
+
+test.each<[Partial<Definition>, Partial<Definition>, number]>([
+  [{}, {}, hourMs],
+  [{}, { cron: '30 * * * *' }, 2.5 * hourMs],
+  [{}, { timeZone: '+00:30' }, 2.5 * hourMs],
+  [{ cron: '', everyMs: 1000 }, { cron: '', everyMs: 2000 }, 2 * hourMs + 2000],
+])(
+  'a declaration keeps an overdue occurrence only if the times are unchanged: %j, then %j',
+  (before, after, nextAt) => {
+    const schedules = declared(before);
+    schedules.declare({ ...hourly, ...after }, at(2 * hourMs));
+    expect([schedules.nextAt, schedules.earliestOccurrence]).toEqual([nextAt, nextAt]);
+  },
+);
+
+test('a late interval adds one job, and keeps its phase', () => {
+  const schedules = declared({ cron: '', everyMs: 1000 });
+  const fired = schedules.fire(
+    at(3500),
+    () => undefined,
+    () => false,
+  );
+  expect([String(fired?.job.key), schedules.nextAt]).toEqual(['s:1000', 4000]);
+});
+
+test('a removal writes one tombstone, which removes the schedule on a new leader', () => {
+  const schedules = declared({});
+  const decision = at(0);
+  expect([schedules.remove('s', decision), schedules.remove('s', decision), decision.batches]).toMatchObject([
+    true,
+    false,
+    [[{ value: null }]],
+  ]);
+  const replayed = declared({});
+  replayed.replay('s', null);
+  expect(replayed).toMatchObject({ size: 0, bytes: 0, nextAt: Infinity });
+});
+
+test('a corrected clock recomputes only the occurrences from its future, and adds no job', () => {
+  const schedules = new Schedules();
+  schedules.declare({ ...hourly, id: 'far' }, at(9 * hourMs));
+  schedules.declare({ ...hourly, id: 'near' }, at(hourMs));
+  schedules.onClockChecked(0);
+  expect(fireDue(schedules, 0, () => false)).toEqual({ attempted: ['far'], fired: [] });
+});
+
+test.each([
+  ['', 'ab'],
+  ['b', 'cd'],
+  ['f', 'g'],
+])('the page of schedules after %j has the IDs %s', (after, ids) => {
+  const schedules = declared(...Array.from('dgbfeac', (id) => ({ id, cron: '', everyMs: 1000 })));
+  expect(schedules.list(2, after).next().value).toMatchObject(Array.from(ids, (id) => ({ id })));
+});
+
+test.each([
+  [{ cron: '', everyMs: 59_999 }, 64],
+  [{ cron: '', everyMs: 60_000 }, 4],
+  [{ cron: '@secondly' }, 64],
+  [{ cron: ' 0  * * * * * ' }, 4],
+])('the schedule %j counts %i KiB, its job and its owner toward the budget', (times, kibibytes) => {
+  expect(scheduleBytesOf({ ...hourly, ...times, clientId: 'app' })).toBe(
+    kibibytes * 1024 + template.length + 2 * 'User:aapp'.length,
+  );
 });
