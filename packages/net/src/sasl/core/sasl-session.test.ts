@@ -69,3 +69,33 @@ test('a session shorter than one second can be renewed before it expires', () =>
   expect(authenticatedSession(500).onHandshake('PLAIN', 425)).toBe(ErrorCode.NONE);
   expect(authenticatedSession(500).onHandshake('PLAIN', 10)).toBe(ErrorCode.ILLEGAL_SASL_STATE);
 });
+
+test.each<[string, (session: SaslSession) => unknown]>([
+  ['a token without a handshake', (session) => expect(session.onMessage()).toBe(false)],
+  ['a second handshake', (session) => [1000, 1001].map((now) => session.onHandshake('PLAIN', now))],
+  ['wrong credentials', (session) => session.onFailed()],
+  ['expired credentials', (session) => session.onSucceeded({ ...alice, validMs: 0 }, 1000)],
+])('an authenticated session ends after %s', (_, act) => {
+  const session = authenticatedSession();
+  act(session);
+  expect([session.hasFailed, session.isAuthenticated(2000)]).toEqual([true, false]);
+});
+
+test.each([
+  ['PLAIN', true],
+  ['OAUTHBEARER', false],
+])('only an enabled mechanism starts an exchange: %s', (mechanism, isEnabled) => {
+  const session = new SaslSession({ mechanisms: ['PLAIN'], maxReauthMs: () => 0 });
+  session.onHandshake(mechanism, 0);
+  expect([session.onMessage(), session.hasFailed, session.isAuthenticated(0)]).toEqual([isEnabled, !isEnabled, false]);
+});
+
+test('the interval between authentications counts from the latest one', () => {
+  const session = authenticatedSession(500);
+  session.onSucceeded(alice, 9000);
+  expect([9249, 9250].map((now) => session.onHandshake('PLAIN', now))).toEqual([
+    ErrorCode.ILLEGAL_SASL_STATE,
+    ErrorCode.NONE,
+  ]);
+  expect(session).toMatchObject({ ...alice, mechanism: 'PLAIN' });
+});

@@ -65,3 +65,13 @@ test('stopping all replicas is unsafe, even for a partition without a spare repl
   const partitions = [{ name: 'orders-0', members: [4, 5], inSync: [4, 5], required: 2 }];
   expect(checkStop({ quorum, racks, brokers: [4, 5], partitions }, [4, 5]).obstacles).toHaveLength(1);
 });
+
+test('a voter cannot be removed', () => {
+  expect(checkRemoval({ quorum, racks, brokers: [], partitions: [] }, [1]).obstacles).toHaveLength(1);
+});
+
+test('a rack is not assumed to contain a controller that is in another one', () => {
+  const placed = new Map([...racks, [1, 'b'], [2, 'b']]);
+  const cluster = { quorum: { ...quorum, inSync: [1, 2] }, racks: placed, brokers: [4, 5], partitions: [] };
+  expect(checkRackStop(cluster, [4, 5])).toEqual({ obstacles: [], warnings: [] });
+});

@@ -1,6 +1,6 @@
 import type { ConfigSource } from '@tidelog/client';
 import { expect, test } from 'vitest';
-import { stricterRules, type CleanupEntries, type CleanupResource } from './cleanup-change.ts';
+import { affectsCleanup, stricterRules, type CleanupEntries, type CleanupResource } from './cleanup-change.ts';
 
 const hourMs = 3_600_000;
 const topic = { topic: 'orders' };
@@ -42,6 +42,8 @@ test.each<[Record<string, string>, Record<string, string | null>, object[]]>([
   [compacted, { 'cleanup.policy': null }, [week, { kind: 'delete-policy' }]],
   [compacted, { 'cleanup.policy': 'delete', 'retention.ms': '-1' }, []],
   [compacted, { 'delete.retention.ms': '1' }, [{ kind: 'compaction' }]],
+  [{ ...compacted, 'min.compaction.lag.ms': '9' }, { 'min.compaction.lag.ms': '8' }, [{ kind: 'compaction' }]],
+  [{}, { 'retention.waits.max.bytes': '1' }, []],
   [waiting, { 'retention.waits.for.groups': null }, [week]],
   [waiting, { 'retention.waits.for.groups': 'billing,audit' }, []],
   [waiting, { 'retention.waits.max.bytes': '1' }, [week]],
@@ -67,4 +69,20 @@ test('the effect of a removed override is unknown if the broker reports no inher
   const own = { name: 'retention.ms', value: '-1', source: 'DYNAMIC_TOPIC_CONFIG' } as const;
   const entries = { ...entriesWith({}), 'retention.ms': { ...own, synonyms: [own] } };
   expect(stricterRules(entries, { resource: topic, configs: { 'retention.ms': null } })).toEqual([{ kind: 'unknown' }]);
+});
+
+test.each([
+  [topic, 'retention.ms', true],
+  [topic, 'segment.ms', false],
+  [{ broker: 1 }, 'log.retention.ms', true],
+])('on %j, removing %s affects the cleanup: %s', (resource, key, isAffected) => {
+  expect(affectsCleanup({ resource, configs: { [key]: null } })).toBe(isAffected);
+});
+
+test('a setting that the broker lacks matters only if it is changed', () => {
+  const { 'remote.storage.enable': _, ...entries } = entriesWith({});
+  expect(stricterRules(entries, { resource: topic, configs: { 'retention.ms': '-1' } })).toEqual([]);
+  expect(stricterRules(entries, { resource: topic, configs: { 'remote.storage.enable': 'false' } })).toEqual([
+    { kind: 'unknown' },
+  ]);
 });

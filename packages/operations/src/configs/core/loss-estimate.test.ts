@@ -23,7 +23,7 @@ test('the estimate sums the expired part of each partition', () => {
 
 test('there is no warning if all records are within the limit, or if the topic is empty', () => {
   expect(warningOf(age, { ...full, firstKeptOffset: 100 })).toBeUndefined();
-  expect(warningOf(size, { ...full, bytes: 600 })).toBeUndefined();
+  expect(warningOf(size, { ...full, bytes: 600 }, { ...full, bytes: 1 })).toBeUndefined();
   expect(warningOf({ kind: 'compaction' }, empty)).toBeUndefined();
 });
 
