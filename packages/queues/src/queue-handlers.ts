@@ -68,6 +68,7 @@ const maxExtraBatchBytes = 1024 * 1024;
 const maxPipelinedLookupBytes = 128 * 1024;
 /** Covers the time that a retry is in transit, and the difference between the clocks of two leaders. */
 const retryMarginMs: Millis = 2000;
+const maxRequestId = 2 ** 52;
 
 export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
   const sessions = new AwaitSessions(deps);
@@ -92,7 +93,7 @@ export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
 const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => {
   const { queue: name, requestId, previousRequestId, records, isRetry } = request;
   const queue = await open(deps, context, name, 'WRITE');
-  checkRange('requestId', requestId, 2 ** 52);
+  checkRange('requestId', requestId, maxRequestId);
   if (request.isShared && request.replace) throw invalid('a shared request cannot replace jobs');
   charge(deps, context, 'producer_byte_rate', records.byteLength);
   if (previousRequestId !== 0 && queue.core.addReceipts.find(previousRequestId) === undefined)
@@ -219,7 +220,10 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
   const page = found
     .slice(0, limit)
     .filter(({ state }) => !request.finishedOnly || state === 'completed' || state === 'dead')
-    .filter((job, index) => (bytesLeft -= maxBytesOf(job)) >= 0 || index === 0)
+    .filter((job, index) => {
+      bytesLeft -= maxBytesOf(job);
+      return bytesLeft >= 0 || index === 0;
+    })
     .map((job) => ({ ...job, progress: queue.core.progressOf(job.id) }));
   if (id !== null && wantedBytes <= maxPipelinedLookupBytes) later.release();
   await queue.committed();
@@ -294,7 +298,7 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
   checkRange('the number of IDs', ids?.length ?? 0, maxJobsPerRequest);
   const bytes = (ids ?? []).reduce((sum, id) => sum + indexBytesOf(id.length), schedule?.template.length ?? 0);
   charge(deps, context, 'producer_byte_rate', bytes);
-  checkRange('requestId', requestId, 2 ** 52);
+  checkRange('requestId', requestId, maxRequestId);
   const { core, replica } = queue;
   const purge = request.action === QueueAction.PURGE ? await findPurged(queue, request, context) : undefined;
   const apply = (decision: Decision) => {

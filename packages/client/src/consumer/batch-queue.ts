@@ -33,6 +33,8 @@ export const maxLeaseBytes = 1024 * 1024;
  * because decompression and decoding can make records thousands of times larger.
  */
 const maxDecompressedLeaseBytes = 16 * 1024 * 1024;
+const heapBytesPerRecord = 100;
+const heapBytesPerHeader = 250;
 
 export type OneOrMore<T> = [T, ...T[]];
 
@@ -169,7 +171,9 @@ export class BatchQueue {
   clear(): void {
     this.#ranges = [];
     this.#leasedRanges = [];
-    this.#bufferedBytes = this.#bufferedRecords = this.#leasedBytes = 0;
+    this.#bufferedBytes = 0;
+    this.#bufferedRecords = 0;
+    this.#leasedBytes = 0;
     this.#reading = undefined;
   }
 
@@ -261,5 +265,5 @@ function corruptBatch(partitionName: string, { baseOffset }: BatchHeader): Kafka
 
 /** Estimates the memory that a record takes once it is delivered with its headers. */
 function heapBytesOf({ size, headerCount }: BatchRecord): number {
-  return size + 100 + 250 * headerCount;
+  return size + heapBytesPerRecord + heapBytesPerHeader * headerCount;
 }

@@ -37,7 +37,8 @@ export class BatchRange {
   /** Creates an empty range that starts at a batch of `source`. */
   constructor(source: RangeSource, { header, position }: BatchSlice) {
     this.#source = source;
-    this.#start = this.#end = position;
+    this.#start = position;
+    this.#end = position;
     this.baseOffset = header.baseOffset;
   }
 
@@ -122,7 +123,8 @@ export class BatchRange {
   #copyFrom(pieces: readonly Uint8Array[]): void {
     // A slice of Node's buffer pool would keep its whole slab in memory.
     const copy = Buffer.allocUnsafeSlow(pieces.reduce((sum, { length }) => sum + length, 0));
-    this.#start = this.#end = 0;
+    this.#start = 0;
+    this.#end = 0;
     for (const piece of pieces) {
       copy.set(piece, this.#end);
       this.#end += piece.length;
