@@ -6,7 +6,7 @@ function judged(request: Partial<RequestOrigin>, allowedHosts: readonly string[]
   return checkOrigin(whole, allowedHosts)?.title ?? 'allowed';
 }
 
-test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost', '10.0.0.7:8090'])(
+test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost', '10.0.0.7:8090', '192.168.10.20'])(
   'requests for the host %s are allowed',
   (host) => {
     expect(judged({ host })).toBe('allowed');
@@ -17,6 +17,7 @@ test.each(['localhost:8090', '127.0.0.1:8090', '[::1]:8090', 'localhost', '10.0.
 test('requests for other host names are rejected, which prevents DNS rebinding', () => {
   expect(judged({ host: 'evil.example:8090' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: '127.0.0.1.evil.example' })).toBe('UNKNOWN_HOST');
+  expect(judged({ host: 'evil.127.0.0.1' })).toBe('UNKNOWN_HOST');
   expect(judged({ host: undefined })).toBe('UNKNOWN_HOST');
 });
 
@@ -24,6 +25,7 @@ test('requests from another site or port are rejected', () => {
   expect(judged({ origin: 'http://evil.example' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'null' })).toBe('OTHER_ORIGIN');
   expect(judged({ origin: 'http://localhost:3000' })).toBe('OTHER_ORIGIN');
+  expect(judged({ site: 'same-site' })).toBe('OTHER_ORIGIN');
   expect(judged({ site: 'cross-site' })).toBe('OTHER_ORIGIN');
 });
 

@@ -1,4 +1,4 @@
-import { AclPatternType, AclResourceType } from '@tidelog/protocol';
+import { AclOperationCode, AclPatternType, AclPermissionType, AclResourceType } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { aclMatcher, type AclFilter } from './acl-filter.ts';
 
@@ -48,4 +48,23 @@ test('an ACL filter with an unknown enum value is reported as invalid instead of
   expect(
     aclMatcher({ ...any, resourceTypeFilter: 99, resourceNameFilter: null, patternTypeFilter: 1 }),
   ).toBeUndefined();
+});
+
+test.each([
+  [{ operation: AclOperationCode.WRITE }, 0],
+  [{ resourceTypeFilter: AclResourceType.ANY }, 1],
+  [{ hostFilter: '*' }, 1],
+  [{ permissionType: AclPermissionType.ALLOW }, 1],
+])('the filter %j matches %i ACLs that allow READ', (filter, count) => {
+  expect(found('LITERAL', 'orders', filter)).toHaveLength(count);
+});
+
+test.each(['patternTypeFilter', 'operation', 'permissionType'])('a filter with an unknown %s is invalid', (field) => {
+  const filter = {
+    ...any,
+    resourceTypeFilter: AclResourceType.ANY,
+    resourceNameFilter: null,
+    patternTypeFilter: AclPatternType.ANY,
+  };
+  expect(aclMatcher({ ...filter, [field]: 99 })).toBeUndefined();
 });

@@ -202,3 +202,12 @@ test.each(modelSeeds(12))('decisions match the reference model as ACLs are added
     expect(wrong).toEqual([]);
   }
 });
+
+test('a cached decision applies only to its own principal and host', () => {
+  const rules = rulesOf([acl('ALLOW User:alice READ from 10.0.0.1 on LITERAL orders')]);
+  const decide = (requester: Requester) => rules.decide(requester, 'READ', { type: 'TOPIC', name: 'orders' });
+  const first = decide(alice);
+  expect(decide(alice)).toBe(first);
+  expect(decide({ ...alice, host: '10.0.0.2' }).isAllowed).toBe(false);
+  expect(decide({ ...alice, principal: 'User:bob' }).isAllowed).toBe(false);
+});

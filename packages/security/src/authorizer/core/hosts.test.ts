@@ -17,6 +17,11 @@ test.each([
   ['::ffff:a01:203', '10.1.2.3', true],
   ['FE80::1%br-0.1', 'fe80:0::1%br-0.1', true],
   ['10.0.0.0/8', '', false],
+  ['10.1.2.3', '1::ffff:10.1.2.3', false],
+  ['fe80::1%eth0', 'fe80::1%eth1', false],
+  ['2001:db8::/120', '2001:db8::1', true],
+  ['010.0.0.0/8', '8.0.0.1', false],
+  ['not:an:address', '::1', false],
 ])('an ACL for %s applies to %s: %s', (host, client, isAllowed) => {
   const rules = new AclRules({ allowEveryoneIfNoAclFound: false });
   const resource = { resourceType: AclResourceType.TOPIC, resourceName: 't', patternType: AclPatternType.LITERAL };
@@ -43,4 +48,5 @@ test.each([
   '1::2::3/64',
   '1:2/16',
   '::ffff:a00:0/104',
+  '::ffff:0:0/96',
 ])('%s is not a valid range', (text) => expect(isHostRange(text)).toBe(false));

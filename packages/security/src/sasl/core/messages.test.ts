@@ -25,11 +25,14 @@ test('an authorization ID that differs from the user name is rejected (CVE-2017-
 test('OAUTHBEARER accepts messages with extensions and rejects malformed ones', () => {
   const read = (text: string) => readBearerMessage(Buffer.from(text));
   expect(readBearerMessage(bearerMessage('a.b.c'))).toEqual({ token: 'a.b.c', authorizationId: '' });
-  expect(readBearerMessage(bearerMessage('a.b.c', { traceId: '1' }))?.token).toBe('a.b.c');
+  expect(readBearerMessage(bearerMessage('a.b.c', { traceId: '1', oauth: '2' }))?.token).toBe('a.b.c');
   expect(read('n,a=alice,\x01auth=bearer a.b.c\x01\x01')).toEqual({ token: 'a.b.c', authorizationId: 'alice' });
   for (const text of [
     '',
     'n,,',
+    'n,a=alice\x01auth=Bearer a.b.c\x01\x01',
+    'n,,\x01auth=Bearer a.b.c\x01\x01more',
+    'n,,\x01auth=x auth=Bearer a.b.c\x01\x01',
     'n,,\x01\x01',
     'n,,\x01auth=Bearer a.b.c\x01',
     'p,,\x01auth=Bearer a.b.c\x01\x01',

@@ -2,7 +2,8 @@ import type { ServerStep } from '@tidelog/net';
 import { expect, test } from 'vitest';
 import { saltedPassword, scramCredential, scramHashes } from '../scram-hashes.ts';
 import { checkServerFinal, clientFinal, clientFirst, readServerFirst } from './scram-client.ts';
-import { ScramServer } from './scram-server.ts';
+import { attributesOf } from './scram-messages.ts';
+import { ScramServer, tokenIdOf } from './scram-server.ts';
 
 const hash = scramHashes['SCRAM-SHA-256'];
 const salting = { salt: Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64'), iterations: 4096 };
@@ -99,4 +100,29 @@ test('user names with commas and equals signs survive escaping', () => {
   const name = 'a=b,c';
   users.set(name, credential);
   expect(lastMessage(server(), undefined, name)).toMatchObject({ principal: `User:${name}` });
+});
+
+test.each(['deleted', 'changed'])('a credential that is %s during the exchange does not authenticate', (user) => {
+  users.set(user, credential);
+  const revoke = (message: string): string => {
+    if (user === 'deleted') users.delete(user);
+    else users.set(user, { ...credential, storedKey: credential.serverKey });
+    return message;
+  };
+  expect(lastMessage(server(), revoke, user).kind).toBe('failed');
+});
+
+test('only the extension tokenauth=true makes the user name a token ID', () => {
+  const idWith = (extensions: string) => tokenIdOf(Buffer.from(clientFirst('id', clientNonce, extensions).message));
+  expect([',tokenauth=true', ',tokenauth=TRUE,a=1'].map(idWith)).toEqual(['id', 'id']);
+  for (const extensions of ['', ',tokenauth=truer', `,tokenauth=true,a=${'x'.repeat(4096)}`])
+    expect(idWith(extensions)).toBeUndefined();
+});
+
+test('the authorization ID may repeat the user name', () => {
+  expect(server().respond(Buffer.from('n,a=user,n=user,r=abc')).kind).toBe('challenge');
+});
+
+test.each(['r=a,r=b', 'r=a,p'])('the attributes %s are malformed', (message) => {
+  expect(attributesOf(message)).toBeUndefined();
 });
