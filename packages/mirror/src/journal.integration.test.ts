@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { Journal } from './journal.ts';
-import { eventually, TestMirror } from './testing/test-mirror.ts';
+import { Mirror } from './mirror.ts';
+import { eventually, letters, TestMirror } from './testing/test-mirror.ts';
 
 test('a journal that an administrator has created with several partitions keeps all entries', async () => {
   await using mirror = await TestMirror.create();
@@ -10,4 +11,29 @@ test('a journal that an administrator has created with several partitions keeps 
   await eventually(async () => expect(await mirror.to.records('orders')).toHaveLength(3));
   await mirror.stop();
   expect(await mirror.cutOver()).toEqual({ problems: [], warnings: [] });
+});
+
+test('no record or group offset reaches the target before the journal has it', async () => {
+  await using clusters = await TestMirror.copied();
+  const mirror = new Mirror(clusters.options);
+  await using _ = { [Symbol.asyncDispose]: () => mirror.stop() };
+  await mirror.claim();
+  await mirror.syncTopics();
+  const { topic } = mirror.journal;
+  using rejected = clusters.to.intercept({ api: 'Produce', topic, error: 'TOPIC_AUTHORIZATION_FAILED' });
+
+  await clusters.from.produce('orders', letters('d'));
+  await eventually(() => expect(rejected.requests).not.toEqual([]));
+  expect.soft(await clusters.to.records('orders')).toHaveLength(3);
+
+  await clusters.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
+  await expect(mirror.syncGroups()).rejects.toThrow(topic);
+  expect(await clusters.target.admin.committedOffsets('billing')).toEqual({});
+});
+
+test('the journal records a cutover only after the final settings are applied', async () => {
+  await using mirror = await TestMirror.copied();
+  mirror.to.intercept({ api: 'IncrementalAlterConfigs', error: 'POLICY_VIOLATION' });
+  await expect(mirror.cutOver()).rejects.toThrow('POLICY_VIOLATION');
+  expect(await mirror.status()).toMatchObject({ state: 'stopped' });
 });
