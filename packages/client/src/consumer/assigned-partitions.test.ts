@@ -97,3 +97,74 @@ test('a commit considers a partition while its handler runs, and again after a l
   buffers.remove([buffer]);
   expect([...buffers.uncommitted]).toEqual([]);
 });
+
+test('a reassigned partition delivers nothing from its former buffer, whose removal has no effect', () => {
+  const buffers = assigned(1, 1000);
+  const former = fill(buffers, 0, 1);
+  const current = new PartitionBuffer(topic('orders'), 0, 0);
+  buffers.add([current]);
+  buffers.remove([former]);
+  former.seek(0);
+  expect([buffers.take(1), buffers.has(former), buffers.has(current), buffers.freeBytes]).toEqual([
+    undefined,
+    false,
+    true,
+    1000,
+  ]);
+});
+
+test('the pause of a topic and its exceptions apply to partitions that are assigned later', () => {
+  const buffers = assigned(2);
+  const readable = () => buffers.all.filter(({ isReadable }) => isReadable).map(({ partition }) => partition);
+  buffers.setPaused(true, 'orders', 3);
+  buffers.add([3, 4].map((partition) => new PartitionBuffer(topic('orders'), partition, 0)));
+  expect(readable()).toEqual([0, 1, 4]);
+  buffers.setPaused(true, 'orders');
+  for (const partition of [5, 6]) buffers.setPaused(false, 'orders', partition);
+  buffers.setPaused(true, 'orders', 6);
+  buffers.add([5, 6, 7].map((partition) => new PartitionBuffer(topic('orders'), partition, 0)));
+  expect(readable()).toEqual([5]);
+});
+
+test.each([
+  [1, 0],
+  [0, -1],
+  [0, 0.5],
+])('a seek or commit of partition %i at offset %d is rejected', (partition, offset) => {
+  const buffers = assigned(1);
+  expect(buffers.getAssigned({ topic: 'orders', partition: 0, offset: 0 })).toBe(buffers.all[0]);
+  expect(buffers.of(new Map([['orders', [0, 1]]]))).toEqual(buffers.all);
+  expect(() => buffers.getAssigned({ topic: 'orders', partition, offset })).toThrow(
+    expect.objectContaining({ code: 'INVALID_ARGUMENT' }),
+  );
+});
+
+test('a condition for all partitions also checks those before its last failure', () => {
+  const buffers = assigned(3);
+  expect([2, 1, 9].map((failing) => buffers.every(({ partition }) => partition !== failing))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+});
+
+test('a partition counts as unprocessed and lagging until a rewind has delivered its last record', () => {
+  const buffers = assigned(1);
+  const buffer = fill(buffers, 0, 2);
+  buffer.fetch.onEndOffset(2);
+  for (const offset of [0, 1]) {
+    const lease = must(buffers.take(9));
+    expect([lease.from, ...buffers.unprocessed, ...buffers.lagging]).toEqual([offset, buffer, buffer]);
+    lease.markProcessed(offset);
+    lease.release();
+    buffers.rewind(buffer);
+  }
+  expect([...buffers.unprocessed, ...buffers.lagging]).toEqual([]);
+});
+
+test('a fetch takes half of the free space, or the guaranteed share of its partitions', () => {
+  const buffers = assigned(4, 8000);
+  expect([2000, 8000].map((requested) => buffers.fetchLimits(2, requested).maxBytes)).toEqual([3000, 1000]);
+  fill(buffers, 0, 100);
+  expect(buffers.fetchLimits(2, 0)).toEqual({ maxBytes: 2000, partitionMaxBytes: 1000 });
+});

@@ -64,7 +64,8 @@ function queueOf(...counts: number[]): PartitionQueue {
   const queue = new PartitionQueue('t', 0);
   for (const [index, count] of counts.entries()) {
     const batch = new Batch(index);
-    while (batch.count < count) batch.append({ key: null, value: 'v', headers: [], timestamp: 0 }, Infinity);
+    for (let added = 0; added < count; added++)
+      batch.append({ key: null, value: 'v', headers: [], timestamp: 0 }, Infinity);
     queue.add(batch);
   }
   return queue;
