@@ -36,11 +36,11 @@ export class ShareCoreHarness {
   }
 
   /** Replaces the core, as a leader change does. */
-  reload(): SharePartitionCore {
+  reload({ isPersisted = true } = {}): SharePartitionCore {
     const limit = new WaitingLimit(() => Infinity);
     const waitingCapacity = (count: number): number => limit.capacityOf(this, count);
     const options = { config: this.config, random: new SeededRandom(1), waitingCapacity };
-    this.core = new SharePartitionCore({ ...this.stored, isPersisted: true }, options, this.now);
+    this.core = new SharePartitionCore({ ...this.stored, isPersisted }, options, this.now);
     return this.core;
   }
 

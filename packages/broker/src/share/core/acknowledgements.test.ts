@@ -25,6 +25,7 @@ test.each([
   ['has 0 acknowledge types', [batch(0, 0)]],
   ['has 2 acknowledge types, but needs 1 or 3', [batch(0, 2, 1, 1)]],
   ['has the unknown acknowledge type 5', [batch(0, 1, 1, 5)]],
+  ['has the unknown acknowledge type -1', [batch(0, 0, -1)]],
   ['requires IsRenewAck', [batch(0, 0, 4)]],
 ])('a batch that "%s" is rejected', (problem, batches) => {
   expect(parseAcknowledgements(batches, { isRenewAck: false })).toContain(problem);

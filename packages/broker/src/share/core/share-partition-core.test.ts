@@ -3,9 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { ShareCoreHarness, withDeadLetters, type CoreFetch } from '../../testing/share-core.ts';
 import { acknowledgement, rangesText } from '../../testing/share-member.ts';
 import type { SharePartitionConfig } from './delivery-policy.ts';
+import { maxOffset } from './record-ranges.ts';
 import { maxWaitingRecords } from './waiting-limit.ts';
 
 const dayMs = 86_400_000;
+
+function released(firstOffset: number, lastOffset: number, deliveryCount: number) {
+  return { firstOffset, lastOffset, deliveryState: DeliveryState.AVAILABLE, deliveryCount };
+}
 
 /** Returns a share-partition whose log has batches of the given sizes. */
 function partitionWith(batches: readonly number[], config: Partial<SharePartitionConfig> = {}) {
@@ -45,6 +50,62 @@ describe('the lock limit', () => {
 });
 
 describe('acknowledgements', () => {
+  test("a member can acknowledge neither another member's record nor one before its own", () => {
+    const { harness, fetch } = partitionWith([2]);
+    fetch();
+    harness.acknowledge(acknowledgement('RELEASE', 0));
+    expect(harness.submit('b', acknowledgement('ACCEPT', 1))).toBe('rejected');
+    expect(harness.submit('a', acknowledgement('ACCEPT', 0, 1))).toBe('rejected');
+  });
+
+  test('a lock lasts for share.record.lock.duration.ms from its latest renewal', () => {
+    const { harness, fetch } = partitionWith([2]);
+    fetch();
+    harness.advance(29_999);
+    expect([fetch(), harness.core.timeUntilDeadline(harness.now)]).toEqual(['', 1]);
+    expect(harness.submit('a', acknowledgement('RENEW', 1))).toBe('applied');
+    harness.advance(29_999);
+    expect(fetch()).toBe('0-0#2');
+    harness.advance(1);
+    expect(fetch()).toBe('1-1#2');
+  });
+
+  test('only the release of an undelivered record does not count as a delivery', () => {
+    const { harness, fetch } = partitionWith([3]);
+    fetch();
+    const isUndelivered = true;
+    harness.acknowledge(
+      acknowledgement('RELEASE', 0),
+      { ...acknowledgement('RELEASE', 1), isUndelivered },
+      { ...acknowledgement('ACCEPT', 2), isUndelivered },
+    );
+    expect(fetch()).toBe('0-0#2 1-1#1');
+  });
+
+  test('after a failed write, only the records of a closed session are delivered again at once', () => {
+    const { harness, fetch } = partitionWith([2]);
+    for (const [offset, memberId] of ['a', 'b'].entries()) {
+      fetch({ memberId, maxRecords: 1 });
+      harness.submit(memberId, acknowledgement('ACCEPT', offset));
+    }
+    harness.core.releaseMember('a');
+    harness.write({ isPersisted: false });
+    expect(harness.core.onTime(harness.now)).toBe(1);
+    harness.write();
+    expect(fetch()).toBe('0-0#2');
+  });
+
+  test('deleted records are not delivered again, even if their release was being written', () => {
+    const { harness, fetch } = partitionWith([4]);
+    fetch();
+    harness.submit('a', acknowledgement('RELEASE', 0));
+    harness.core.onLogStart(2);
+    harness.write();
+    expect([fetch(), harness.core.logStartOffset]).toEqual(['', 2]);
+    harness.core.releaseMember('a');
+    expect(fetch()).toBe('2-3#2');
+  });
+
   test('nothing is applied if the member does not hold one of the records', () => {
     const { harness, fetch } = partitionWith([10]);
     fetch({ maxRecords: 5 });
@@ -88,6 +149,31 @@ describe('acknowledgements', () => {
 });
 
 describe('failing records', () => {
+  test('a rejected record stays unfinished across leaders until its dead letter is written', () => {
+    const { harness, fetch } = partitionWith([2], withDeadLetters);
+    fetch();
+    harness.acknowledge(acknowledgement('REJECT', 0, 1));
+    expect(harness.core.takeDropped().exhausted).toBe(0);
+    harness.core.onDeadLettered(1, 1);
+    harness.write();
+    expect(harness.reload().ranges.archiving.toArray()).toMatchObject([{ firstOffset: 0, lastOffset: 0 }]);
+    expect(fetch()).toBe('');
+  });
+
+  test('a record that exceeds a lowered delivery limit gets a dead letter', () => {
+    const { harness, fetch } = partitionWith([1], withDeadLetters);
+    harness.stored = { startOffset: 0, stateBatches: [released(0, 0, 5)] };
+    harness.reload();
+    expect([fetch(), harness.core.ranges.archiving.count, harness.core.takeDropped().exhausted]).toEqual(['', 1, 1]);
+  });
+
+  test("a new leader isolates half of a failing range, also from the partition's earlier records", () => {
+    const { harness, fetch } = partitionWith([10]);
+    harness.stored = { startOffset: 0, stateBatches: [released(2, 9, 3)] };
+    harness.reload();
+    expect([fetch(), fetch()]).toEqual(['0-1#1', '2-5#4']);
+  });
+
   test('a record that kills every consumer is isolated, and only that record is archived', () => {
     const { harness } = partitionWith([16], withDeadLetters);
     const deliveries: string[] = [];
@@ -183,6 +269,24 @@ describe('failing records', () => {
 });
 
 describe('reloading', () => {
+  test('nothing is delivered until a start offset from share.auto.offset.reset is persisted', () => {
+    const { harness, fetch } = partitionWith([1]);
+    harness.reload({ isPersisted: false });
+    expect(fetch()).toBe('');
+    harness.write();
+    expect(fetch()).toBe('0-0#1');
+  });
+
+  test('state below the start offset or without an end is ignored', () => {
+    const { harness, fetch } = partitionWith([8]);
+    harness.stored = {
+      startOffset: 5,
+      stateBatches: [released(0, 2, 1), released(5, 5, 1), released(7, maxOffset, 1)],
+    };
+    harness.reload();
+    expect(fetch()).toBe('5-5#2 6-7#1');
+  });
+
   test('KAFKA-19954, KAFKA-19789: with the start offset inside a batch, no offset is acquired twice', () => {
     const { harness, fetch } = partitionWith([20]);
     const stateBatches = [
@@ -227,4 +331,15 @@ test('reading ahead stops at the limit of waiting records, and resumes when they
   expect([harness.core.ranges.waitingCount, harness.core.scan.nextOffset(0)]).toEqual([maxWaitingRecords, Infinity]);
   harness.advance(dayMs);
   expect(harness.core.scan.nextOffset(maxWaitingRecords)).toBe(maxWaitingRecords);
+});
+
+test.each([
+  [2, '0-1#2'],
+  [3, '0-1#2 5-5#1'],
+  [9, '0-1#2 5-11#1'],
+])('a fetch of %i records counts only those that it acquires: %s', (maxRecords, expected) => {
+  const { harness, fetch } = partitionWith([5, 5, 5]);
+  fetch({ maxRecords: 5, maxBatches: 2 });
+  harness.acknowledge(acknowledgement('RELEASE', 0, 1));
+  expect(fetch({ maxRecords })).toBe(expected);
 });
