@@ -1,8 +1,9 @@
-import { metadataTopicId as topicId, zeroUuid } from '@tidelog/base';
+import { metadataTopicId as topicId, must, zeroUuid } from '@tidelog/base';
 import { emptyMetadataImage } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
 import { encodeGroupRecord } from '../../group/core/group-record-codec.ts';
 import { OffsetRecordReader } from '../../group/core/offsets/offset-record-codec.ts';
+import { GroupHarness, idOf } from '../../testing/group-harness.ts';
 import { OffsetRewind, type RestoredEnds } from './rewind.ts';
 
 /** The partitions 0 to 2 were restored up to offset 10. */
@@ -32,3 +33,30 @@ test('offsets beyond a restored end are lowered, and those of lost partitions ar
     ],
   );
 });
+
+test.each([
+  { name: 'its ID', id: topicId, offset: 0, listed: [0], rewound: [] },
+  { name: 'its ID', id: topicId, offset: -1, listed: [], rewound: [] },
+  { name: 'no ID', id: zeroUuid, offset: 11, listed: [11], rewound: [10] },
+  { name: 'the ID of its predecessor', id: idOf('deleted'), offset: 5, listed: [], rewound: [undefined] },
+])(
+  'offset $offset of a topic with $name is listed as $listed and rewound to $rewound',
+  ({ id, offset, listed, rewound }) => {
+    const cluster = new GroupHarness();
+    cluster.createTopic('orders', 1, topicId);
+    const { topics } = cluster.image;
+    const value = { offset, topicId: id, leaderEpoch: 4, metadata: '', commitTimestamp: 1, expireTimestamp: -1 };
+    const log = [
+      { key: Buffer.alloc(1), value: null },
+      encodeGroupRecord({ type: 'classicGroup', groupId: 'billing', value: null }),
+      encodeGroupRecord({ type: 'offset', groupId: 'billing', topic: 'orders', partition: 0, value }),
+    ];
+    const rewind = new OffsetRewind();
+    for (const record of log) rewind.load({ ...record, offset: 0, producerId: -1 });
+    expect(Array.from(rewind.offsetsOf(must(topics.get('orders'))), (one) => one.offset)).toEqual(listed);
+    const records = rewind.records({ topics, endOf: (of) => (of === topicId ? 10 : undefined) });
+    expect(Array.from(records, (one) => new OffsetRecordReader().read(one.key, one.value).value?.offset)).toEqual(
+      rewound,
+    );
+  },
+);

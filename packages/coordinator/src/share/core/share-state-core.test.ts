@@ -149,3 +149,83 @@ test.each(['immediately', 'after a failover'])("a deleted topic's state is dropp
   else shard.failOver();
   expect([shard.core.size, must(shard.log.at(-1)).value]).toEqual([0, null]);
 });
+
+test.each([
+  { epochEndOffset: -1, startOffset: 5, stateBatches: [accepted(7, 9), accepted(11, 12)] },
+  { epochEndOffset: 13, startOffset: 5, stateBatches: [accepted(7, 9), accepted(11, 12)] },
+  { epochEndOffset: 12, startOffset: 5, stateBatches: [accepted(7, 9), accepted(11)] },
+  { epochEndOffset: 11, startOffset: 5, stateBatches: [accepted(7, 9)] },
+  { epochEndOffset: 0, startOffset: 0, stateBatches: [] },
+])(
+  'a new leader keeps the state below the end of the previous epoch, $epochEndOffset',
+  ({ epochEndOffset, ...expected }) => {
+    const shard = new TestShard();
+    shard.write({ startOffset: 5, stateBatches: [accepted(7, 9), accepted(11, 12)] });
+    expect(shard.call('read', { leaderEpoch: 1, expectedLeaderEpoch: 0, epochEndOffset })).toMatchObject(expected);
+    shard.failOver();
+    expect(shard.call('read')).toMatchObject({ ...expected, leaderEpoch: 1 });
+  },
+);
+
+test("a start offset beyond a new leader's log is lowered even without state batches", () => {
+  const shard = new TestShard();
+  shard.write({ startOffset: 5 });
+  expect(shard.call('read', { leaderEpoch: 1, expectedLeaderEpoch: 0, epochEndOffset: 4 }).startOffset).toBe(4);
+});
+
+test('a new state epoch replaces the progress, but keeps former leaders fenced', () => {
+  const shard = new TestShard();
+  shard.write({ leaderEpoch: 4, startOffset: 5, stateBatches: [accepted(7)] });
+  shard.call('initialize', { stateEpoch: 3, startOffset: 1 });
+  expect(shard.call('read')).toMatchObject({ stateEpoch: 3, leaderEpoch: 4, startOffset: 1, stateBatches: [] });
+});
+
+test('a duplicate initialization appends a record, so that it waits for the original to commit', () => {
+  const shard = new TestShard();
+  shard.call('initialize', { stateEpoch: 2, startOffset: 0 });
+  expect(shard.log).toHaveLength(2);
+});
+
+test('deleted state stays deleted after a pruning and a failover', () => {
+  const shard = new TestShard();
+  const keys = shard.step({ type: 'listKeys', to }) as string[];
+  shard.call('delete');
+  shard.step({ type: 'snapshot', keys, to });
+  shard.failOver();
+  expect(shard.call('summary')).toMatchObject({
+    error: ErrorCode.NONE,
+    stateEpoch: 0,
+    startOffset: -1,
+    deliveryCompleteCount: -1,
+  });
+});
+
+test('a pruning in several steps writes a snapshot of every share-partition', () => {
+  const shard = new TestShard();
+  for (let id = 0; id < 400; id++) shard.call('initialize', { key: { ...key, groupId: `g${id}` }, stateEpoch: 1 });
+  shard.log = [];
+  const keys = shard.step({ type: 'listKeys', to }) as string[];
+  const left = shard.step({ type: 'snapshot', keys, to }) as string[];
+  expect([left.length, shard.step({ type: 'snapshot', keys: left, to })]).toEqual([1, []]);
+  shard.failOver();
+  expect(shard.core.size).toBe(401);
+});
+
+test.each<[Partial<ShareStateCall>, string]>([
+  [{ stateBatches: [{ ...accepted(0), deliveryState: DeliveryState.AVAILABLE, deliveryCount: 0 }] }, 'NONE'],
+  [{ stateBatches: [{ ...accepted(0), deliveryState: DeliveryState.ARCHIVED }] }, 'NONE'],
+  [{ stateBatches: [accepted(0), { ...accepted(1), deliveryState: -1 }] }, 'INVALID_REQUEST'],
+  [{ stateBatches: [{ ...accepted(0), deliveryCount: -1 }] }, 'INVALID_REQUEST'],
+  [{ startOffset: -2 }, 'INVALID_REQUEST'],
+  [{ startOffset: Number.MAX_SAFE_INTEGER }, 'INVALID_REQUEST'],
+  [{ key: { ...key, partition: -1 } }, 'INVALID_REQUEST'],
+])('a write of %j returns %s', (fields, expected) => {
+  expect(new TestShard().write(fields)).toBe(expected);
+});
+
+test('a load skips records of unknown types', () => {
+  const shard = new TestShard();
+  shard.log.push({ key: Buffer.alloc(1), value: null }, { key: Buffer.from('unknown type'), value: null });
+  shard.failOver();
+  expect(shard.core.size).toBe(1);
+});
