@@ -45,6 +45,9 @@ const specialTimestampSince = new Map([
   [earliestPendingUpload, 11],
 ]);
 const offsetNotAvailableSince = 5;
+const readCommitted = 1;
+/** The replica IDs of clients that are not brokers. */
+const regularConsumer = -1;
 const debugConsumer = -2;
 
 async function handleListOffsets(
@@ -104,8 +107,8 @@ async function lookUp(
 ): Promise<PartitionResult> {
   const { log } = replica;
   if (log === undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
-  const isConsumer = request.replicaId === -1;
-  const consumerBound = request.isolationLevel === 1 ? 'lastStableOffset' : 'highWatermark';
+  const isConsumer = request.replicaId === regularConsumer;
+  const consumerBound = request.isolationLevel === readCommitted ? 'lastStableOffset' : 'highWatermark';
   const bound: ReadBound = isConsumer ? consumerBound : 'logEnd';
   const isUnknown = isConsumer && !replica.core.isHighWatermarkCurrent;
   const version = context.apiVersion;
