@@ -1,4 +1,3 @@
-import { SeededRandom } from '@tidelog/base';
 import {
   initialRemotePointer,
   MetadataDelta,
@@ -8,8 +7,8 @@ import {
   type PartitionRecord,
 } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
+import { CoreHarness } from '../testing/core-harness.ts';
 import { planRecovery } from './recovery-plan.ts';
-import { planRestore } from './restore-plan.ts';
 
 const topicId = 'AAAAAAAAAAAAAAAAAAABAA';
 
@@ -115,18 +114,52 @@ test('no broker counts as replaced afterward, and the existing logs may have rec
   expect(recovered.topics.partition(topicId, 0)?.uncleanEpoch).toBe(1007);
 });
 
-test('no broker counts as replaced after a restore either', () => {
-  const delta = new MetadataDelta(imageWith({}));
-  delta.replay({ type: 'balancer', ...noIntentions, lostBrokers: [4] });
-  const { records } = planRestore(delta.apply({ offset: 3, epoch: 1 }), {
-    brokers: [1, 2, 3],
-    features: [],
-    leaderEpoch: 1000,
-    nextProducerId: 1000,
-    recreatedTopics: [],
-    pointerOf: () => initialRemotePointer,
-    extraRecords: [],
-    random: new SeededRandom(1),
-  });
-  expect(records.map(({ type }) => type)).not.toContain('balancer');
+test.each<[string, Partial<PartitionRecord>, object]>([
+  ['a last known leader counts as complete', { isr: [], lastKnownElr: [2, 4] }, { lastKnownElr: [4] }],
+  [
+    'the ISR and the ELR both survive',
+    { isr: [4], eligibleLeaderReplicas: [1] },
+    { isr: [4], eligibleLeaderReplicas: [1] },
+  ],
+  ['the recovered node is the preferred last resort', { isr: [2] }, { lastKnownElr: [1] }],
+  ['there is only one last resort', { replicas: [2, 4, 5], isr: [2] }, { lastKnownElr: [4] }],
+  ['a partial copy is better than none', { isr: [2], addingReplicas: [4, 1] }, { lastKnownElr: [1] }],
+  ['a lost partition keeps waiting for its ISR', { replicas: [2, 3], isr: [3] }, { isr: [3] }],
+])('without the brokers 2 and 3, %s', (_, partition, expected) => {
+  const image = imageWith({ replicas: [2, 4, 1], ...partition });
+  expect(planRecovery(image, lostMajority, 0).records[1]).toMatchObject(expected);
+});
+
+test.each([
+  [[], 2],
+  [[2], 3],
+])('with the lost brokers %j, the active in-sync replica %i leads', (lostBrokers, leader) => {
+  const cluster = new CoreHarness();
+  cluster.bringUp([1, 2, 3]);
+  cluster.createTopic('t', { assignments: [[2, 3, 1]] });
+  cluster.apply(planRecovery(cluster.state.image, { ...lostMajority, lostBrokers }, 0).records);
+  expect(cluster.partition('t').leader).toBe(leader);
+});
+
+test.each([true, false])(
+  'no inherited broker epoch stays valid, and no epoch at all if isRestored (%s)',
+  (isRestored) => {
+    const cluster = new CoreHarness();
+    const first = cluster.register(1).brokerEpoch;
+    const previousBrokerEpoch = cluster.register(2).brokerEpoch;
+    cluster.expireSessions(1, 2);
+    const second = cluster.register(2, { previousBrokerEpoch }).brokerEpoch;
+    cluster.apply(planRecovery(cluster.state.image, { ...lostMajority, isRestored }, 0).records);
+    const oldestValid = Array.from(
+      cluster.state.image.cluster.brokers.values(),
+      (one) => one.inheritedEpoch ?? one.epoch,
+    );
+    expect(oldestValid).toEqual(isRestored ? [0, 0] : [first, second]);
+  },
+);
+
+test('a read-only cluster does not claim its bucket', () => {
+  const remoteOwner = { generation: 1, ownerId: topicId, state: RemoteOwnerState.READ_ONLY };
+  const { records } = planRecovery({ ...imageWith({}), remoteOwner }, lostMajority, 0);
+  expect(records.map(({ type }) => type)).not.toContain('remoteOwner');
 });

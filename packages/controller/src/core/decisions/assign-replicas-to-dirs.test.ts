@@ -1,5 +1,6 @@
 import { randomUuid, SeededRandom, type Uuid } from '@tidelog/base';
 import { DirectoryId } from '@tidelog/metadata';
+import { errorName } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
 import { decideAssignReplicasToDirs } from './assign-replicas-to-dirs.ts';
@@ -292,4 +293,36 @@ describe('AssignReplicasToDirs', () => {
     expect(lastLeaderWithEmptyDisk([2]).partition('t')).toMatchObject({ leader: 2, isr: [2] });
     expect(lastInSyncWithEmptyDisk([2]).partition('t')).toMatchObject({ leader: 2, isr: [2] });
   });
+});
+
+it.each([
+  { error: 'STALE_BROKER_EPOCH', brokerEpoch: 999 },
+  { error: 'UNKNOWN_TOPIC_ID', topicId: failed },
+  { error: 'UNKNOWN_TOPIC_OR_PARTITION', indexes: [9] },
+  { error: 'INVALID_REQUEST', indexes: [9, 9] },
+  { error: 'NOT_LEADER_OR_FOLLOWER', brokerId: 3 },
+])('changes nothing for a report that fails with $error', (row) => {
+  const harness = twoInSync();
+  harness.bringUp([3]);
+  const { cluster, topics } = harness.state.image;
+  const {
+    brokerId = 1,
+    brokerEpoch = cluster.brokerEpoch(brokerId),
+    topicId = topics.get('t')?.id ?? '',
+    indexes = [0],
+  } = row;
+  const partitions = indexes.map((partitionIndex) => ({ partitionIndex }));
+  const directories = [{ id: DirectoryId.LOST, topics: [{ topicId, partitions }] }];
+  const { records, response } = decideAssignReplicasToDirs(harness.context, { brokerId, brokerEpoch, directories });
+  const { errorCode } = response.directories[0]?.topics[0]?.partitions.at(-1) ?? response;
+  expect([records, errorName(errorCode)]).toEqual([[], row.error]);
+});
+
+it('removes a replica from the ELR if it is recreated on a full disk', () => {
+  const harness = twoInSync();
+  harness.expireSessions(1);
+  harness.bringUp([1], { logDirs: [failed], previousBrokerEpoch: harness.state.image.cluster.brokerEpoch(1) });
+  expect(harness.partition('t').elr).toEqual([1]);
+  assign(harness, 1, DirectoryId.FULL);
+  expect(harness.partition('t').elr).toEqual([]);
 });

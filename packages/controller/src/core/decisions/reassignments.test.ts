@@ -95,6 +95,43 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('t')).toMatchObject({ replicas: [2, 3], isr: [2, 3], leader: 2, leaderEpoch: 1 });
   });
 
+  it.each([
+    { name: 'an original replica is in sync', isr: [2, 3], isUnclean: false, fenced: [], isCanceled: true },
+    { name: 'an original replica is eligible', isr: [], elr: [2], isUnclean: false, fenced: [], isCanceled: true },
+    { name: 'only a new replica is in sync', isr: [3], isUnclean: false, fenced: [], isCanceled: false },
+    { name: 'an unclean election is possible', isr: [3], isUnclean: true, fenced: [1], isCanceled: true },
+    { name: 'an unclean election has no candidate', isr: [3], isUnclean: true, fenced: [1, 2], isCanceled: false },
+  ])('cancels if $name: $isCanceled', ({ isr, elr = [], isUnclean, fenced, isCanceled }) => {
+    const harness = cluster();
+    const configs = { 'unclean.leader.election.enable': String(isUnclean) };
+    const { topicId = '' } = harness.createTopic('u', { assignments: [[1, 2]], configs });
+    reassign(harness, [1, 2, 3, 4], { topic: 'u' });
+    const leader = isr[0] ?? -1;
+    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, leader, isr, eligibleLeaderReplicas: elr }]);
+    harness.expireSessions(...fenced);
+    reassign(harness, null, { topic: 'u' });
+    expect(harness.partition('u').replicas).toEqual(isCanceled ? [1, 2] : [1, 2, 3, 4]);
+  });
+
+  it('marks the partition as manual, and writes nothing for a repeated request', () => {
+    const harness = cluster();
+    reassign(harness, [1, 2, 4]);
+    const { nextOffset } = harness;
+    reassign(harness, [1, 2, 4]);
+    expect([harness.partition('t').isManual, harness.nextOffset]).toEqual([true, nextOffset]);
+  });
+
+  it('rejects a duplicate and an unknown partition', () => {
+    const partitions = [0, 0, 9].map((partitionIndex) => ({ partitionIndex, replicas: [1] }));
+    const request = { timeoutMs: 1, allowReplicationFactorChange: true, topics: [{ name: 't', partitions }] };
+    const { responses } = cluster().decide((context) => decideAlterPartitionReassignments(context, request));
+    expect(responses[0]?.partitions.map(({ errorCode }) => errorCode)).toEqual([
+      ErrorCode.NONE,
+      ErrorCode.INVALID_REQUEST,
+      ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    ]);
+  });
+
   const rejections: [string, number[] | null, { resize?: boolean; topic?: string }, ErrorCode][] = [
     ['an unknown topic', [1], { topic: 'u' }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['an empty replica list', [], {}, ErrorCode.INVALID_REPLICA_ASSIGNMENT],

@@ -1,4 +1,5 @@
 import { must, randomUuid, SeededRandom } from '@tidelog/base';
+import { DirectoryId } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../../testing/core-harness.ts';
@@ -23,7 +24,12 @@ describe('BrokerHeartbeat', () => {
     const harness = new CoreHarness();
     harness.register(1);
     expect(harness.heartbeat(2).errorCode).toBe(ErrorCode.BROKER_ID_NOT_REGISTERED);
-    expect(harness.heartbeat(1, { epoch: 999 }).errorCode).toBe(ErrorCode.STALE_BROKER_EPOCH);
+    expect(harness.heartbeat(1, { epoch: 999 })).toEqual({
+      errorCode: ErrorCode.STALE_BROKER_EPOCH,
+      isCaughtUp: false,
+      isFenced: true,
+      shouldShutDown: false,
+    });
   });
 
   it('fences a broker whose session expires and elects new leaders for its partitions', () => {
@@ -212,5 +218,84 @@ describe('BrokerHeartbeat', () => {
     harness.apply(planDirectoriesOffline(harness.context, broker, [bad]).slice(0, 2));
     harness.heartbeat(1, { offlineLogDirs: [bad] });
     expect([0, 1].map((index) => harness.partition('t', index).leader)).toEqual([2, 2]);
+  });
+});
+
+it('does not record a requested fencing as a clean shutdown, and lets the fenced broker stop', () => {
+  const harness = new CoreHarness();
+  harness.bringUp([1]);
+  expect(harness.heartbeat(1, { fence: true })).toEqual({
+    errorCode: ErrorCode.NONE,
+    isCaughtUp: true,
+    isFenced: true,
+    shouldShutDown: false,
+  });
+  expect(harness.state.image.cluster.broker(1)?.inControlledShutdown).toBe(false);
+  expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(true);
+});
+
+it('does not make a stopping leader wait for records after its handover', () => {
+  const harness = new CoreHarness();
+  harness.bringUp([1, 2]);
+  harness.createTopic('t', { assignments: [[1, 2]] });
+  harness.heartbeat(1, { shutDown: true });
+  const offset = harness.nextOffset - 1;
+  harness.createTopic('later', { assignments: [[2]] });
+  expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(false);
+  harness.heartbeat(2, { offset });
+  expect(harness.heartbeat(1, { shutDown: true }).shouldShutDown).toBe(true);
+});
+
+describe("the failure of one of a follower's directories", () => {
+  const failed = 'EEEEEEEEEEEEEEEEEEEEEQ';
+  const intact = 'FFFFFFFFFFFFFFFFFFFFFQ';
+  const inSync = { isr: [1, 2], elr: [] };
+  const eligible = { isr: [1], elr: [2] };
+
+  function setUp(logDirs: string[], length = 1) {
+    const harness = new CoreHarness();
+    harness.bringUp([1]);
+    harness.bringUp([2], { logDirs });
+    const assignments = Array.from({ length }, () => [1, 2]);
+    const { topicId = '' } = harness.createTopic('t', { assignments, configs: { 'min.insync.replicas': '2' } });
+    return { harness, topicId };
+  }
+
+  it.each([
+    ['takes a replica in it out of the ISR', failed, inSync, eligible],
+    ['keeps another replica in the ISR', intact, inSync, inSync],
+    ['keeps another replica in the ELR', intact, eligible, eligible],
+    ['takes a FULL replica, which may have been in it, out of the ELR', DirectoryId.FULL, eligible, { elr: [] }],
+  ])('%s', (_, directory, { isr, elr }, expected) => {
+    const { harness, topicId } = setUp([failed, intact]);
+    const directories = harness.partition('t').directories.with(1, directory);
+    harness.apply([
+      { type: 'partitionChange', topicId, partitionId: 0, directories, isr, eligibleLeaderReplicas: elr },
+    ]);
+    harness.heartbeat(2, { offlineLogDirs: [failed] });
+    expect(harness.partition('t')).toMatchObject(expected);
+  });
+
+  it('unregisters the directory once, after the last batch of its replicas', () => {
+    const { harness } = setUp([failed], 501);
+    const batches = [1, 2, 3].map(() => {
+      const { nextOffset } = harness;
+      harness.heartbeat(2, { offlineLogDirs: [failed] });
+      return [harness.nextOffset - nextOffset, harness.state.image.cluster.broker(2)?.logDirs];
+    });
+    expect(batches).toEqual([
+      [500, [failed]],
+      [2, []],
+      [0, []],
+    ]);
+  });
+
+  it('waits for a heartbeat without other records, which could change the same partitions', () => {
+    const { harness } = setUp([failed]);
+    harness.heartbeat(2, { offlineLogDirs: [failed], cordonedLogDirs: [DirectoryId.ALL_CORDONED, intact] });
+    expect(harness.state.image.cluster.broker(2)).toMatchObject({
+      logDirs: [failed],
+      cordonedLogDirs: [DirectoryId.ALL_CORDONED],
+    });
   });
 });

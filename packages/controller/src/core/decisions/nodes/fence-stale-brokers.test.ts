@@ -1,7 +1,8 @@
 /** Tests that a broker with many partitions is fenced incrementally, in several batches. */
 import { expect, it } from 'vitest';
 import { CoreHarness } from '../../../testing/core-harness.ts';
-import { decideFenceStaleBroker } from './fence-stale-brokers.ts';
+import { without } from '../../lists.ts';
+import { decideFenceStaleBroker, isControllerIsolated } from './fence-stale-brokers.ts';
 
 const partitions = 1200;
 
@@ -64,4 +65,29 @@ it('reports a partly fenced broker as caught up only after it has learned of its
   harness.apply(decideFenceStaleBroker(harness.context)?.records ?? []);
   expect(harness.heartbeat(1, { offset: before })).toMatchObject({ isCaughtUp: false, isFenced: false });
   expect(harness.heartbeat(1)).toMatchObject({ isCaughtUp: true, isFenced: false });
+});
+
+it.each([
+  { silent: [], isNew: false, isIsolated: false },
+  { silent: [1, 2], isNew: false, isIsolated: false },
+  { silent: [2, 3], isNew: false, isIsolated: true },
+  { silent: [2, 3], isNew: true, isIsolated: false },
+  { silent: [2, 3, 4], isNew: true, isIsolated: true },
+])('controller 1 suspects itself instead of fencing several of four brokers: %j', ({ silent, isNew, isIsolated }) => {
+  const harness = new CoreHarness();
+  for (const id of [1, 2, 3, 4]) harness.bringUp([id], { host: `host-${id}` });
+  harness.commit();
+  if (isNew) harness.revert();
+  for (const { id, epoch } of harness.state.image.cluster.brokers.values())
+    harness.sessions.connectionAccepted(id, epoch, harness.now);
+  harness.now += harness.settings.current['broker.session.timeout.ms'];
+  for (const id of without([1, 2, 3, 4], silent)) harness.heartbeat(id);
+  expect(isControllerIsolated(harness.context, 1)).toBe(isIsolated);
+});
+
+it('ends the expired session of a fenced broker without a record', () => {
+  const harness = new CoreHarness();
+  harness.register(1);
+  harness.now += harness.settings.current['broker.session.timeout.ms'];
+  expect([decideFenceStaleBroker(harness.context), harness.sessions.expired(harness.now)]).toEqual([undefined, []]);
 });

@@ -1,10 +1,11 @@
 import { randomUuid, SeededRandom } from '@tidelog/base';
-import { imageToRecords, initialRemotePointer } from '@tidelog/metadata';
+import { DirectoryId, imageToRecords, initialRemotePointer } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type BrokerOptions } from '../../../testing/core-harness.ts';
 import { planRecovery } from '../../recovery-plan.ts';
 import { planRestore } from '../../restore-plan.ts';
+import { decideRegisterBroker, isRolledBack } from './register-broker.ts';
 
 const random = new SeededRandom(7);
 const directory = randomUuid(random);
@@ -194,4 +195,54 @@ describe.each(['previousBrokerEpoch', 'syncedBrokerEpoch'])('an interrupted star
     }
     expect([newEpoch, servedEpoch].map(isEligibleWith)).toEqual([true, false]);
   });
+});
+
+it('registers a restarted broker only in the batch that removes it from its last ISR', () => {
+  const harness = new CoreHarness();
+  harness.bringUp([1, 2]);
+  harness.createTopic('many', { numPartitions: 501, replicationFactor: 2 });
+  harness.sessions.remove(1);
+  const request = harness.registrationOf(1);
+  const first = decideRegisterBroker(harness.context, request, 1);
+  expect(first).toMatchObject({ unfinished: true, triggers: ['electMissingLeaders'], response: { brokerEpoch: -1 } });
+  expect(first.records.every(({ type }) => type === 'partitionChange')).toBe(true);
+  harness.apply(first.records);
+  expect(decideRegisterBroker(harness.context, request, 1)).toMatchObject({
+    records: [{ isr: [2] }, { type: 'registerBroker', brokerEpoch: harness.nextOffset + 1 }],
+    divisible: true,
+  });
+});
+
+it('takes only a new process with the clean shutdown of an earlier epoch for a rolled back disk', () => {
+  const harness = new CoreHarness();
+  const incarnationId = randomUuid(random);
+  const { brokerEpoch } = harness.register(1, { incarnationId });
+  const check = (id: number, options: BrokerOptions) =>
+    isRolledBack(harness.context, harness.registrationOf(id, options));
+  expect([-1, 0, brokerEpoch].map((previousBrokerEpoch) => check(1, { previousBrokerEpoch }))).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  expect(check(1, { incarnationId, previousBrokerEpoch: 0 })).toBe(false);
+  expect(check(2, { previousBrokerEpoch: 0 })).toBe(false);
+});
+
+it.each([
+  [2, [1]],
+  [1, []],
+])('a broker that returns with %i of its 2 directories leaves a FULL replica with the ELR %j', (count, elr) => {
+  const harness = new CoreHarness();
+  const logDirs = [directory, randomUuid(random)];
+  harness.bringUp([1], { logDirs });
+  harness.bringUp([2]);
+  const { topicId = '' } = harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
+  harness.expireSessions(1);
+  const directories = harness.partition('t').directories.with(0, DirectoryId.FULL);
+  harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, directories }]);
+  harness.register(1, {
+    logDirs: logDirs.slice(0, count),
+    previousBrokerEpoch: harness.state.image.cluster.brokerEpoch(1),
+  });
+  expect(harness.partition('t').elr).toEqual(elr);
 });
