@@ -159,3 +159,62 @@ test('a directory failure during a heartbeat is reported right after the respons
   expect(run(core, heartbeatResponse(), 2009)).toEqual(['sendHeartbeat']);
   expect(run(core, heartbeatResponse(), 2010)).toEqual([]);
 });
+
+test('a broker counts as deposed from its fencing until it is unfenced again, but not while it starts', () => {
+  const core = started();
+  expect(core.wasFenced).toBe(false);
+  const steps = [
+    [true, 'fenced', false],
+    [false, 'running', false],
+    [true, 'fenced', true],
+    [true, 'fenced', true],
+    [false, 'running', false],
+  ] as const;
+  for (const [isFenced, state, wasFenced] of steps) {
+    run(core, heartbeatResponse({ isFenced }), 10);
+    expect([core.state, core.wasFenced]).toEqual([state, wasFenced]);
+  }
+});
+
+test.each([
+  ['statusChanged', false],
+  ['shutdownRequested', true],
+] as const)('the heartbeat after %s has the applied offset and wantShutDown=%s', (kind, wantShutDown) => {
+  const core = running();
+  expect(run(core, { kind: 'metadataApplied', offset: 9, brokerEpoch: 7 }, 10)).toEqual([]);
+  const out: LifecycleEffect[] = [];
+  core.step({ kind }, 10, out);
+  expect(out.at(-1)).toEqual({ kind: 'sendHeartbeat', wantShutDown, currentMetadataOffset: 9 });
+});
+
+test("the previous process's registration causes no heartbeat", () => {
+  expect(run(started(), { kind: 'metadataApplied', offset: 3, brokerEpoch: 3 }, 6)).toEqual([]);
+});
+
+test('a lost heartbeat is retried with the same broker epoch', () => {
+  const core = running();
+  expect(run(core, { kind: 'heartbeatFailed', mustRegister: false }, 10)).toEqual([]);
+  expect([core.brokerEpoch, core.nextDeadline()]).toEqual([7, 60]);
+});
+
+test('a broker without a registration retries it after a delay, and can stop at once', () => {
+  const core = running();
+  run(core, { kind: 'heartbeatFailed', mustRegister: true }, 10);
+  run(core, { kind: 'ticked' }, 60);
+  run(core, { kind: 'registrationFailed', retriable: true, detail: '' }, 70);
+  run(core, { kind: 'statusChanged' }, 70);
+  run(core, { kind: 'metadataApplied', offset: 9, brokerEpoch: -1 }, 70);
+  expect(core.nextDeadline()).toBe(120);
+  expect([run(core, { kind: 'shutdownRequested' }, 80), core.nextDeadline()]).toEqual([['stopped'], Infinity]);
+  expect(run(core, { kind: 'registered', brokerEpoch: 8 }, 90)).toEqual([]);
+});
+
+test('a stopping broker waits for the full timeout while the controller responds', () => {
+  const core = running();
+  run(core, { kind: 'shutdownRequested' }, 100);
+  run(core, { kind: 'heartbeatFailed', mustRegister: false }, 200);
+  run(core, { kind: 'ticked' }, 250);
+  expect([run(core, heartbeatResponse(), 300), core.nextDeadline()]).toEqual([[], 350]);
+  expect(run(core, { kind: 'shutdownRequested' }, 10_099)).toEqual(['sendHeartbeat']);
+  expect(run(core, { kind: 'ticked' }, 10_100)).toEqual(['stopped']);
+});
