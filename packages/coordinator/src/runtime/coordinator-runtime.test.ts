@@ -1,8 +1,9 @@
 /** The runtime, its shards and their writer with a minimal state machine. `broker` tests them with real replicas. */
 import { Chunks, must } from '@tidelog/base';
-import { defaultLogConfig } from '@tidelog/log';
+import { delayNext } from '@tidelog/base/testing';
+import { defaultLogConfig, type VerificationGuard } from '@tidelog/log';
 import { buildBatch, buildEndTxnMarker, ErrorCode, errorName } from '@tidelog/protocol';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryReplicas } from '../testing/memory-replicas.ts';
 import { CoordinatorRuntime } from './coordinator-runtime.ts';
 import type { LoadedRecord, ShardCore } from './core/shard-core.ts';
@@ -123,6 +124,13 @@ describe('a response', () => {
     expect(activeCore().timeline.isClean).toBe(true);
   });
 
+  test('does not wait for a transaction marker that is already committed', async () => {
+    const { runtime, read, responses } = await setUp();
+    runtime.submitLogged(0, () => undefined);
+    read();
+    expect(await responses()).toEqual(['[]']);
+  });
+
   test('from replyNow does not wait', async () => {
     const { write, call, responses } = await setUp();
     write(['a']);
@@ -175,6 +183,19 @@ describe('a response', () => {
 });
 
 describe('a batch', () => {
+  test("needs all in-sync replicas, the shard's leader epoch and its producer's verification", async () => {
+    const { replica, write } = await setUp();
+    const append = vi.spyOn(replica, 'append');
+    const verificationGuard = {} as VerificationGuard;
+    write(['a'], { ...producer, verificationGuard });
+    expect(append.mock.calls[0]?.[1]).toMatchObject({
+      acks: -1,
+      expectedLeaderEpoch: 1,
+      verificationGuard,
+      waiter: { settled: false },
+    });
+  });
+
   test('combines writes, but does not split one that fits into the next batch', async () => {
     const { write, responses, batchSizes } = await setUp();
     for (const items of [['a', 'b'], ['large'], ['c', 'large']]) write(items);
@@ -280,6 +301,37 @@ describe('a failed write', () => {
 });
 
 describe('a shard', () => {
+  test('does not become active if the broker resigns during the load', async () => {
+    const { replicas, runtime, replica, write, responses } = await setUp();
+    write(['a'], producer);
+    const loaded = vi.spyOn(ListCore.prototype, 'loaded');
+    onTestFinished(() => loaded.mockRestore());
+    const resume = delayNext(replica, 'read');
+    await replicas.elect(replica);
+    runtime.onResigned(replica);
+    resume();
+    await responses();
+    expect(loaded).not.toHaveBeenCalled();
+  });
+
+  test('verifies the checksums of what it loads, and reads a batch of any size', async () => {
+    const { replicas, replica, write } = await setUp();
+    write(['a'], producer);
+    const read = vi.spyOn(replica, 'read');
+    await replicas.elect(replica);
+    expect(read.mock.calls).toMatchObject([[{ rechecks: true, minOneBatch: true }]]);
+  });
+
+  test('neither notifies its state machine nor opens again after the runtime has closed', async () => {
+    const { replicas, runtime, replica, write, call, activeCore } = await setUp();
+    const { events } = activeCore();
+    write(['a'], producer);
+    call((_, ctx) => ctx.settle('token'));
+    runtime.close();
+    await replicas.elect(replica);
+    expect([events, runtime.serves(0), replicas.time.pendingTimers]).toEqual([['loaded'], false, 0]);
+  });
+
   test.each(['onResigned', 'close'] as const)('fails all requests and appends nothing after %s', async (method) => {
     const { runtime, replica, call, write, read, responses, batchSizes } = await setUp();
     write(['in flight'], producer);

@@ -1,7 +1,7 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { ClassicMembers, commitOffset } from '../../../testing/classic-members.ts';
-import { GroupHarness, type GroupHarnessOptions } from '../../../testing/group-harness.ts';
+import { codeOf, GroupHarness, type GroupHarnessOptions } from '../../../testing/group-harness.ts';
 
 function members(options: GroupHarnessOptions = {}): ClassicMembers {
   return new ClassicMembers(new GroupHarness(options));
@@ -366,4 +366,155 @@ test('a rebalance timeout of 0 does not cause a busy loop while static members a
   expect(group.harness.core.nextDeadline()).toBeGreaterThan(group.harness.now);
   group.harness.wait(5000);
   expect(group.join('a', { instanceId: 'A' })).toBe('generation 2 of range, leads A-1');
+});
+
+/** Returns a group whose static members a and b have joined generation 1. The leader a has not sent SyncGroup. */
+function joinedPair(): ClassicMembers {
+  const group = members();
+  for (const name of ['a', 'b']) group.join(name, { instanceId: name });
+  group.harness.wait(6000);
+  for (const name of ['a', 'b']) group.joinResult(name);
+  return group;
+}
+
+test.each([
+  [{ protocolType: 'consumer', protocolName: 'range' }, 'NONE'],
+  [{ generationId: 0 }, 'ILLEGAL_GENERATION'],
+  [{ memberId: 'zombie' }, 'UNKNOWN_MEMBER_ID'],
+  [{ groupInstanceId: 'unknown' }, 'UNKNOWN_MEMBER_ID'],
+  [{ groupInstanceId: 'b' }, 'FENCED_INSTANCE_ID'],
+  [{ protocolType: 'connect' }, 'INCONSISTENT_GROUP_PROTOCOL'],
+  [{ protocolName: 'sticky' }, 'INCONSISTENT_GROUP_PROTOCOL'],
+])("the leader's SyncGroup with %j returns %s", (fields, expected) => {
+  const group = joinedPair();
+  const unset = { groupInstanceId: null, protocolType: null, protocolName: null };
+  const request = { groupId: 'g', ...group.idOf('a'), ...unset, assignments: [], ...fields };
+  expect(codeOf(group.harness.request<{ errorCode: number }>((to) => ({ type: 'sync', request, to })).response)).toBe(
+    expected,
+  );
+});
+
+test('SyncGroup returns no outdated assignment during a rebalance', () => {
+  const group = stablePair();
+  group.join('c');
+  expect(group.sync('b')).toBe('REBALANCE_IN_PROGRESS');
+});
+
+test.each([
+  [[], 'PreparingRebalance'],
+  [['a', 'b'], 'CompletingRebalance'],
+])('an assignment that commits during the next rebalance is ignored (rejoined: %j)', (rejoined, state) => {
+  const group = joinedPair();
+  group.harness.holds = true;
+  group.sync('a', { a: '0', b: '1' });
+  for (const name of ['c', ...rejoined]) group.join(name);
+  group.harness.commit();
+  expect([group.syncResult('a'), group.state]).toEqual(['REBALANCE_IN_PROGRESS', state]);
+});
+
+test.each<[string, string, (group: ClassicMembers, retry: () => unknown) => unknown]>([
+  ['it is retried', 'REBALANCE_IN_PROGRESS', (_, retry) => retry()],
+  ['its member leaves', 'UNKNOWN_MEMBER_ID', (group) => group.leave('b')],
+  ['its member is replaced', 'FENCED_INSTANCE_ID', (group) => group.join('next', { instanceId: 'b' })],
+  ['the coordinator moves', 'NOT_COORDINATOR', (group) => group.harness.failOver()],
+])('if %s, a pending JoinGroup or SyncGroup fails with %s', (_, expected, change) => {
+  for (const phase of ['joining', 'syncing'] as const) {
+    const group = joinedPair();
+    const send = () => (phase === 'joining' ? group.join('b', { metadata: 'changed' }) : group.sync('b'));
+    send();
+    const pending = group[phase].get('b');
+    change(group, send);
+    expect(codeOf(pending?.response)).toBe(expected);
+  }
+});
+
+test('a member that waits for its assignment outlasts its session timeout, and then needs heartbeats again', () => {
+  const group = joinedPair();
+  group.sync('b');
+  for (let round = 0; round < 2; round++) {
+    group.harness.wait(9000);
+    expect(group.join('a')).toContain('generation 1');
+  }
+  group.sync('a', { b: '1' });
+  expect(group.syncResult('b')).toBe('gets 1');
+  group.harness.wait(9999);
+  expect(group.heartbeat('a')).toBe('NONE');
+  group.harness.wait(1);
+  expect(group.heartbeat('b')).toBe('UNKNOWN_MEMBER_ID');
+});
+
+test.each([
+  [true, 'NONE'],
+  [false, 'UNKNOWN_MEMBER_ID'],
+])('a replacement stays beyond the rebalance timeout only if it fetches its assignment: %s', (syncs, expected) => {
+  const group = joinedPair();
+  group.sync('a', { a: '0', b: '1' });
+  group.join('next', { instanceId: 'b', sessionTimeoutMs: 100_000 });
+  if (syncs) group.sync('next');
+  for (let round = 0; round < 7; round++) {
+    group.harness.wait(9000);
+    group.heartbeat('a');
+  }
+  expect(group.heartbeat('next')).toBe(expected);
+});
+
+test('a replacement keeps its assignment and fences its predecessor after a failover', () => {
+  const group = joinedPair();
+  group.sync('a', { a: '0', b: '1' });
+  expect(group.join('next', { instanceId: 'b', apiVersion: 9 })).toBe('generation 1 of range, follows a-1');
+  group.harness.failOver();
+  expect([group.sync('next'), group.join('b', { instanceId: 'b' })]).toEqual(['gets 1', 'FENCED_INSTANCE_ID']);
+  expect(group.join('next')).toBe('generation 1 of range, follows a-1');
+});
+
+test("a member cannot rejoin with another member's instance ID", () => {
+  expect(joinedPair().join('a', { instanceId: 'b' })).toBe('FENCED_INSTANCE_ID');
+});
+
+test.each(['a', 'b'])('a failed replacement of %s leaves the members and the leader unchanged', (instanceId) => {
+  const group = joinedPair();
+  group.sync('a');
+  group.harness.holds = true;
+  group.join('next', { instanceId });
+  group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  expect(group.join('b')).toBe('generation 1 of range, follows a-1');
+  expect(group.harness.core.groups.get('g')?.members.size).toBe(2);
+});
+
+test.each([
+  ['', 'b', 'NONE', 'PreparingRebalance'],
+  ['a-1', 'b', 'FENCED_INSTANCE_ID', 'CompletingRebalance'],
+  ['zombie', null, 'UNKNOWN_MEMBER_ID', 'CompletingRebalance'],
+])('LeaveGroup for member "%s" with instance ID %s returns %s', (memberId, groupInstanceId, error, state) => {
+  const group = joinedPair();
+  const leaving = [{ memberId, groupInstanceId, reason: null }];
+  const { response } = group.harness.request<{ members: { errorCode: number }[] }>((to) => ({
+    type: 'leave',
+    groupId: 'g',
+    members: leaving,
+    to,
+  }));
+  expect([codeOf(response?.members[0]), group.state]).toEqual([error, state]);
+});
+
+test('a pending member that leaves no longer blocks the rebalance', () => {
+  const group = stablePair();
+  group.join('c', { apiVersion: 4 });
+  expect([group.join('a'), group.join('b'), group.leave('c'), group.state]).toEqual([
+    'pending',
+    'pending',
+    'NONE',
+    'CompletingRebalance',
+  ]);
+});
+
+test('the members of a full group can rejoin', () => {
+  const group = stablePair({ settings: { 'group.max.size': 2 } });
+  expect(['c', 'a', 'd', 'a', 'e'].map((name) => group.join(name))).toEqual([
+    'GROUP_MAX_SIZE_REACHED',
+    'pending',
+    'pending',
+    'pending',
+    'GROUP_MAX_SIZE_REACHED',
+  ]);
 });

@@ -1,0 +1,33 @@
+import { must } from '@tidelog/base';
+import { expect, test } from 'vitest';
+import { Timeline } from '../../../runtime/core/timeline.ts';
+import { ConsumerGroup } from './consumer-group.ts';
+import { newMember, subscriptionOf } from './consumer-member.ts';
+
+const subscription = { ...subscriptionOf(newMember('')), instanceId: 'pod' };
+const partition = (index: number) => new Map([['t', new Map([[index, 1]])]]);
+const current = {
+  memberEpoch: 1,
+  previousMemberEpoch: 0,
+  state: 0,
+  assigned: partition(0),
+  pendingRevocation: partition(1),
+};
+
+test('in a compacted log, a former owner releases only what no other member has taken over', () => {
+  const group = new ConsumerGroup('g', new Timeline());
+  for (const memberId of ['former', 'next']) group.replayMember(memberId, subscription);
+  group.replayCurrent('former', current);
+  group.replayCurrent('next', { ...current, pendingRevocation: partition(2) });
+  expect(['former', 'next'].map((id) => group.isSoleOwner(must(group.members.get(id))))).toEqual([false, true]);
+  group.replayMember('former', null);
+  expect([0, 1, 2].map((index) => group.ownerOf('t', index))).toEqual(['next', undefined, 'next']);
+  expect(group.staticMembers.get('pod')).toBe('next');
+});
+
+test('the tombstones of an unknown member do not create it', () => {
+  const group = new ConsumerGroup('g', new Timeline());
+  group.replayMember('a', null);
+  group.replayCurrent('a', null);
+  expect(group.state).toBe('Empty');
+});
