@@ -403,3 +403,21 @@ test('a raw assignor encodes the subscription, and assigns the topics that exist
     'sync m1 a:1',
   );
 });
+
+test('the leader rejoins if one of several topics has new partitions', () => {
+  const harness = new Harness(range);
+  harness.step({ kind: 'subscribed', topics: ['a'] });
+  harness.join({ generationId: 1, leader: 'm1' });
+  harness.step({ kind: 'metadataFetched', partitions: new Map([['a', 1]]) });
+  harness.sync(a());
+  expect(harness.step({ kind: 'topicsChanged', partitions: new Map(Object.entries({ a: 2, b: 1 })) })).toBe('join');
+});
+
+test('the response to LeaveGroup ends the membership', () => {
+  const harness = stable(range);
+  harness.step({ kind: 'closed' });
+  harness.step({ kind: 'revoked' });
+  expect(harness.step({ kind: 'left', response: { throttleTimeMs: 0, errorCode: ErrorCode.NONE, members: [] } })).toBe(
+    'end 0',
+  );
+});

@@ -214,3 +214,16 @@ test('the paced size grows up to three batches, and shrinks when responses queue
   });
   expect(sizes).toEqual([1500, 2000, 2500, 3000, 3000, 500]);
 });
+
+test('a queue with a batch that waits for its retry is not empty', () => {
+  const queue = queueOf(1, 1);
+  queue.send(1, identity);
+  queue.failed(queue.send(1, identity), 'same', 0);
+  expect(queue.isEmpty).toBe(false);
+});
+
+test('responses in order do not stop the pipeline', () => {
+  const { queue, first } = pipelined();
+  queue.settled(first, { delivered: true });
+  expect(queue.maySend(1, 0)).toBe(true);
+});

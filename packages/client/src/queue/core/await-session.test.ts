@@ -17,6 +17,8 @@ test('only a new queue ends the wait of the request in flight', () => {
   session.watch('c');
   expect(session.takeRequest()).toEqual({ sessionEpoch: 1, queues: ['c'], forgotten: ['a'] });
   expect(session.queues).toEqual(['b', 'c']);
+  session.watch('d');
+  expect(session.takeRequest()?.forgotten).toEqual([]);
 });
 
 test('changes that cancel each other are not sent', () => {

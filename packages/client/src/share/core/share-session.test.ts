@@ -339,3 +339,36 @@ test('a session reports its backlog and its fetch in flight', () => {
   session.assign([]);
   expect(session.candidate(0)).toBeUndefined();
 });
+
+test('a record whose checksum is wrong is not delivered, even if it can be parsed', () => {
+  const batch = buildBatch({ records: [{ key: null, value: Buffer.from('right'), timestamp: 0 }] });
+  batch.write('wrong', batch.indexOf('right'));
+  expect(new Scenario().acquire([batch], 0, 0)).toEqual([]);
+});
+
+test('a new partition neither displaces the others nor delays the expiry of their locks', () => {
+  const { scenario, session, out } = holding();
+  session.assign([0, 1].map((partition) => ({ topic: 't', topicId, partition })));
+  const request = session.nextRequest(quota);
+  scenario.respond(request, { partitionIndex: 1 });
+  session.checkLocks(10_000, out);
+  expect([request?.forgotten, session.nextDeadline(10_000)]).toEqual([[], 30_000]);
+});
+
+test('a response without a lock duration keeps the last one', () => {
+  const { session, out, first } = holding();
+  session.acknowledge(first, 'renew');
+  const responses = [{ topicId, partitions: [{ partitionIndex: 0, errorCode: ErrorCode.NONE }] }];
+  const response = { errorCode: ErrorCode.NONE, acquisitionLockTimeoutMs: 0, responses } as unknown as ShareResponse;
+  session.onResponse(must(session.nextRequest(undefined)), response, 5, out);
+  expect(first.expiresAt).toBe(30_005);
+});
+
+test('a session without partitions stays open while a fetch can still acquire records', () => {
+  const { session, out } = new Scenario();
+  session.nextRequest(quota);
+  session.assign([]);
+  expect(session.nextRequest(undefined)).toBeUndefined();
+  session.abort(timedOut, out);
+  expect(out).toEqual([{ kind: 'disconnect' }]);
+});

@@ -23,5 +23,5 @@ test('a sharded map has the same entries as a Map, and counts their bytes', () =
 test('the growth of an entry is the difference to its current value', () => {
   const entries = new EntryMap<string>((value) => value.length);
   entries.put('k', 'ab');
-  expect(entries.growthOf('k', 'abcde')).toBe(3);
+  expect([entries.size, entries.growthOf('k', 'abcde')]).toEqual([1, 3]);
 });
