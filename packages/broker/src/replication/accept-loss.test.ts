@@ -6,6 +6,7 @@ import { batchOf } from '../testing/records.ts';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
 import type { BackupInspection, RemoteTier } from './remote-tier.ts';
 
+type Fields = Partial<RequestInputOf<typeof AcceptLoss>>;
 const hole = { from: 1, to: 2 };
 
 /** The log has the offsets 0-2. By default, this broker leads and offset 1 is corrupt. */
@@ -20,13 +21,10 @@ async function setUp({ isCorrupt = true, leader = 1 } = {}) {
   if (isCorrupt) world.disk.open(must(log.segments()[0]).path, 'write').write([Buffer.from('?')], endOfSecondBatch - 1);
   const salvage = vi.spyOn(standalone.store, 'salvage');
   const commits = vi.spyOn(standalone, 'onCommitLoss');
-  const send = (fields: Partial<RequestInputOf<typeof AcceptLoss>> = {}) =>
+  const send = (fields: Fields = {}) =>
     standalone.request(AcceptLoss, { topic: 't', partition: 0, validateOnly: false, copies: [], ...fields });
-  const accept: typeof send = async (fields) => {
-    const response = send(fields);
-    await virtual.settle();
-    return response;
-  };
+  /** Resolves with undefined if the request keeps waiting. */
+  const accept = (fields?: Fields) => Promise.race([send(fields), virtual.settle().then(() => undefined)]);
   const addBackup = (fields: Partial<BackupInspection>): void => {
     log.reconfigure({ ...log.config, remoteStorageEnable: true });
     const empty = {
@@ -99,12 +97,12 @@ test.each([
   [2, 3, 'NONE'],
 ] as const)('if another replica has [%i, %i), accepting the loss of offset 1 returns %s', async (from, to, error) => {
   const { accept } = await setUp();
-  expect((await accept({ validateOnly: true, copies: [{ brokerId: 2, from, to }] })).errorCode).toBe(ErrorCode[error]);
+  expect((await accept({ validateOnly: true, copies: [{ brokerId: 2, from, to }] }))?.errorCode).toBe(ErrorCode[error]);
 });
 
 test('a partition without a log is rejected', async () => {
   const { accept } = await setUp();
-  expect((await accept({ partition: 9 })).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  expect((await accept({ partition: 9 }))?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 });
 
 test.each([
@@ -131,3 +129,21 @@ test.each([
     expect(commits.mock.calls).toMatchObject(isSkipped ? [[{ directoryId: zeroUuid, objects: lostObjects }]] : []);
   },
 );
+
+test('a salvage reports only the lost objects that overlap a hole of the log', async () => {
+  const { replica, accept, addBackup } = await setUp();
+  const object = { key: 'segment', topicId: replica.topicId, partition: 0, isAccepted: false };
+  addBackup({
+    lostObjects: [
+      { ...object, from: 0, to: 1 },
+      { ...object, from: 1, to: 3 },
+    ],
+  });
+  expect(await accept({ validateOnly: true })).toMatchObject({ losses: [{ from: 1, to: 3 }, hole] });
+});
+
+test('corrupt records that the backup has are not lost', async () => {
+  const { accept, addBackup } = await setUp();
+  addBackup({ neededFrom: 2, endOffset: 2, lastEpoch: 0 });
+  expect(await accept({ validateOnly: true })).toMatchObject({ repair: 'salvage', losses: [] });
+});

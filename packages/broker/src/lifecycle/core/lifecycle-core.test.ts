@@ -218,3 +218,9 @@ test('a stopping broker waits for the full timeout while the controller responds
   expect(run(core, { kind: 'shutdownRequested' }, 10_099)).toEqual(['sendHeartbeat']);
   expect(run(core, { kind: 'ticked' }, 10_100)).toEqual(['stopped']);
 });
+
+test('a new controller gets a heartbeat even while one to its predecessor is in flight', () => {
+  const core = running();
+  run(core, { kind: 'ticked' }, 2007);
+  expect(run(core, { kind: 'controllerChanged' }, 2008)).toEqual(['sendHeartbeat']);
+});

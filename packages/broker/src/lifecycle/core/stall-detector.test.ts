@@ -23,3 +23,9 @@ test('a heartbeat that was sent between two stalls does not clear the second one
   stallDetector.onConfirmed(5000);
   expect(stallDetector.check(9001)).toBe(true);
 });
+
+test('regular checks are not taken for a stall, even if each is one interval late', () => {
+  const detector = new StallDetector(9000, 0);
+  expect(detector.check(2 * detector.intervalMs)).toBe(false);
+  expect(detector.check(2 * detector.intervalMs + 9001)).toBe(true);
+});

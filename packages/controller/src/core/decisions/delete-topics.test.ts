@@ -1,4 +1,5 @@
-import { zeroUuid } from '@tidelog/base';
+import { schemaRegistryTopic, zeroUuid } from '@tidelog/base';
+import { schemaRegistryTopicConfigs } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../testing/core-harness.ts';
@@ -36,6 +37,19 @@ describe('DeleteTopics', () => {
     const harness = cluster();
     expect(remove(harness, [{ name: null, topicId: harness.state.image.topics.get('t')?.id ?? '' }])).toEqual([0]);
     expect(harness.state.image.topics.size).toBe(0);
+  });
+
+  it("does not delete the schema registry's topic, even by ID", () => {
+    const harness = cluster();
+    const { topicId = '' } = harness.createTopic(schemaRegistryTopic, { configs: schemaRegistryTopicConfigs });
+    expect(remove(harness, [{ name: null, topicId }])).toEqual([ErrorCode.INVALID_TOPIC_EXCEPTION]);
+  });
+
+  it('rejects a repeated ID, and deletes a topic that is listed by ID and by name only once', () => {
+    const harness = cluster();
+    const byId = { name: null, topicId: harness.state.image.topics.get('t')?.id ?? '' };
+    expect(remove(harness, [byId, byId])).toEqual([ErrorCode.INVALID_REQUEST, ErrorCode.INVALID_REQUEST]);
+    expect(remove(harness, [byId, { name: 't', topicId: zeroUuid }])).toEqual([0, ErrorCode.INVALID_REQUEST]);
   });
 
   it('gives a recreated topic a new topic ID', () => {

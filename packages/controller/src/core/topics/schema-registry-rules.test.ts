@@ -12,6 +12,7 @@ test.each<Partial<NewTopic>>([
   { configs: schemaRegistryTopicConfigs, numPartitions: 2 },
   configsWith('cleanup.policy', 'compact,delete'),
   configsWith('unclean.leader.election.enable', 'true'),
+  configsWith('remote.log.delete.on.disable', 'true'),
   configsWith('remote.storage.enable', 'false'),
   configsWith('remote.log.copy.disable', 'true'),
   configsWith('job.queue.enable', 'true'),
