@@ -17,7 +17,166 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'log-producers': { folder: 'packages/log/src/core', sources: ['producers'] },
 
   // Replication and coordination
-  replication: { folder: 'packages/broker/src/replication', sources: ['core'] },
+  replication: {
+    folder: 'packages/broker/src/replication/core',
+    sources: [
+      '{leader-state,partition-core,in-sync-set,follower-progress,blocking-followers,parked-appends}.ts',
+      '{fetcher-core,followed-partition,full-copy,partial-batch,replaced-log,sequence-gaps,truncation}.ts',
+    ],
+    tests: ['!(invariants).test.ts'],
+  },
+  'follower-log': {
+    folder: 'packages/broker/src/replication',
+    sources: ['follower-append.ts', 'accept-loss.ts'],
+    tests: ['follower-append*.test.ts', 'replica-races.test.ts', 'accept-loss.test.ts'],
+  },
+  'visible-batches': {
+    folder: 'packages/protocol/src/records',
+    sources: ['visible-batches.ts'],
+    tests: ['visible-batches.test.ts'],
+  },
+  'share-partitions': {
+    folder: 'packages/broker/src/share/core',
+    sources: ['!(waiting-limit).ts'],
+    tests: ['!(*-model).test.ts'],
+  },
+  'share-state': { folder: 'packages/coordinator/src', sources: ['share/core', 'restore/core'] },
+  'group-offsets': {
+    folder: 'packages/coordinator/src/group/core',
+    sources: ['offsets', '*/*-offset-rules.ts'],
+    tests: ['offsets/offset-*.test.ts', '*/*-offset-rules.test.ts', 'offsets/offsets.test.ts'],
+  },
+  'coordinator-runtime': {
+    folder: 'packages/coordinator/src/runtime',
+    sources: ['shard{,-loader,-writer}.ts', 'coordinator-runtime.ts', 'core/{record-format,step-context,timeline}.ts'],
+  },
+  'recovery-plans': {
+    folder: 'packages/controller/src/core',
+    sources: ['{recovery,restore}-plan.ts', 'decisions/{commit-loss,restore-topic,allocate-producer-ids}.ts'],
+    tests: ['{recovery,restore}-plan.test.ts', 'decisions/{commit-loss,restore-topic,cluster-settings}.test.ts'],
+  },
+  'replica-moves': {
+    folder: 'packages/controller/src/core',
+    sources: ['balancer/moves.ts', 'decisions/{alter-partition-reassignments,assign-replicas-to-dirs}.ts'],
+    tests: ['balancer/moves.test.ts', 'decisions/{reassignments,assign-replicas-to-dirs}.test.ts'],
+  },
+  'broker-registration': {
+    folder: 'packages/controller/src/core',
+    sources: [
+      'broker-epoch.ts',
+      'decisions/nodes/{register-broker,unregister-broker,broker-heartbeat,fence-stale-brokers}.ts',
+    ],
+    tests: ['decisions/nodes/!(heal-brokers).test.ts'],
+  },
+  'topic-rules': {
+    folder: 'packages/controller/src/core',
+    sources: ['decisions/delete-topics.ts', 'topics/{job-queue,offset-gap,schema-registry,tiering}-rules.ts'],
+    tests: ['decisions/delete-topics.test.ts', 'topics/*-rules.test.ts'],
+  },
+  'transaction-markers': {
+    folder: 'packages/coordinator/src/transaction',
+    sources: ['{commit-hold,marker-writer,partition-markers,producer-ids,transaction-verifier}.ts'],
+    tests: ['*.test.ts'],
+  },
+  'consumer-groups': {
+    folder: 'packages/coordinator/src/group/core',
+    sources: [
+      'consumer/{reconciliation,consumer-epochs,consumer-group,consumer-heartbeat}.ts',
+      'modern/{assignment,modern-epochs}.ts',
+    ],
+    tests: ['consumer', 'modern'],
+  },
+  'classic-groups': {
+    folder: 'packages/coordinator/src/group/core/classic',
+    sources: ['classic-{join,membership,rebalance,records,groups}.ts'],
+    tests: ['classic.test.ts'],
+  },
+  'share-groups': {
+    folder: 'packages/coordinator/src/group',
+    sources: ['core/share/share-{state-changes,group-type,records}.ts', 'share-group-state-manager.ts'],
+    tests: ['core/share', 'share-*.test.ts'],
+  },
+  'broker-lifecycle': {
+    folder: 'packages/broker/src',
+    sources: ['lifecycle/core/{lifecycle-core,stall-detector}.ts', 'retention/core'],
+  },
+  transactions: { folder: 'packages/coordinator/src/transaction', sources: ['core'] },
+  'leader-elections': {
+    folder: 'packages/controller/src/core',
+    sources: ['partition-change{,s}.ts', 'decisions/{alter-partition,alter-log-pointers,elect-leaders}.ts'],
+    tests: [
+      'partition-change{,s}.test.ts',
+      'decisions/{alter-partition,alter-log-pointers,elect-leaders}.test.ts',
+      'decisions/nodes/*-{broker,heartbeat}.test.ts',
+    ],
+  },
+  'group-state': {
+    folder: 'packages/coordinator/src/group/core',
+    sources: [
+      'group-{core,record-codec}.ts',
+      'consumer/{consumer-groups,classic-bridge,migration,range-assignor,uniform-assignor}.ts',
+    ],
+    tests: ['consumer', 'modern', 'classic/classic.test.ts', 'offsets'],
+  },
+  'controller-writes': {
+    folder: 'packages/controller/src',
+    sources: [
+      'controller.ts',
+      'write-queue.ts',
+      'core/{controller-state,broker-sessions,partition-index,new-partition}.ts',
+    ],
+    tests: ['controller.test.ts', 'write-queue.test.ts', 'core/decisions/nodes'],
+  },
+  'broker-replicas': {
+    folder: 'packages/broker/src/replication',
+    sources: ['{replica,replicas,replica-logs,broker-fetcher,isr-sender,degraded-replicas,directory-assignments}.ts'],
+    tests: ['*.test.ts'],
+  },
+  'broker-produce': {
+    folder: 'packages/broker/src/produce',
+    sources: [
+      'produce{,-admission,-checks}.ts',
+      '{batch-validator,conditional-append,keyed-queues,pending-produce,rejected-batches}.ts',
+    ],
+  },
+  'broker-fetch': {
+    folder: 'packages/broker/src/fetch',
+    sources: [
+      'fetch{,-partition,-response,-session}.ts',
+      '{partition-reader,open-fetch,remote-reads,list-offsets,offset-for-leader-epoch,offset-gaps}.ts',
+    ],
+  },
+  'broker-deletion': {
+    folder: 'packages/broker/src',
+    sources: ['api/admin/delete-records.ts', 'retention/group-retention.ts'],
+    tests: ['api/admin/delete-records.test.ts', 'retention'],
+  },
+  'broker-transactions': {
+    folder: 'packages/broker/src',
+    sources: [
+      'coordination',
+      'api/transactions/{txn-offset-commit,write-txn-markers}.ts',
+      'api/groups/offset-{commit,fetch}.ts',
+    ],
+  },
+  'share-delivery': {
+    folder: 'packages/broker/src/share',
+    sources: [
+      'share-{state-sync,partition,partition-manager,partition-reader,log,fetch,request,sessions}.ts',
+      'dead-letter-{source,writer}.ts',
+      'indexed-batch{,-cache}.ts',
+    ],
+    tests: ['*.test.ts'],
+  },
+  'coordinator-services': {
+    folder: 'packages/coordinator/src',
+    sources: [
+      'share/share-{coordinator,state-client,state-persister}.ts',
+      'transaction/transaction-coordinator.ts',
+      'group/group-coordinator.ts',
+    ],
+    tests: ['{group,share,transaction}/*.test.ts'],
+  },
 
   // Clients, queues, the mirror and security
   producer: { folder: 'packages/client/src/producer/core', sources: ['*.ts'], tests: ['!(*-model).test.ts'] },
