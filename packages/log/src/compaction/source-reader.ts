@@ -7,6 +7,7 @@
  */
 import { Chunks } from '@tidelog/base';
 import { readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
+import { currentMagic, minBatchLength } from '../core/batch-layout.ts';
 import type { Segment } from '../segment/segment.ts';
 import { corruptionAt, type CorruptLogError } from '../shared/log-offline-error.ts';
 
@@ -68,7 +69,12 @@ function corruptBatch(segment: Segment, position: number, problem: string): Corr
 
 function checkHeader(segment: Segment, header: BatchHeader, position: number): void {
   const { magic, batchLength, lastOffsetDelta, baseOffset } = header;
-  if (magic !== 2 || batchLength < 49 || lastOffsetDelta < 0 || baseOffset < segment.baseOffset) {
+  if (
+    magic !== currentMagic ||
+    batchLength < minBatchLength ||
+    lastOffsetDelta < 0 ||
+    baseOffset < segment.baseOffset
+  ) {
     throw corruptBatch(segment, position, 'has an invalid header');
   }
 }

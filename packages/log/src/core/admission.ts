@@ -5,6 +5,7 @@
  */
 import { Chunks, type Steps } from '@tidelog/base';
 import {
+  attributeBits,
   batchHeaderLength,
   codecId,
   ErrorCode,
@@ -27,6 +28,7 @@ import {
   type RecordErrors,
   type ValidationOptions,
 } from '@tidelog/protocol';
+import { currentMagic, minBatchLength } from './batch-layout.ts';
 import type { LogConfig } from './log-config.ts';
 import type { AppendOptions, RecompressedRecords, RecordError, Rejected } from './outcomes.ts';
 import type { TransactionMarker } from './producers/producer-entry.ts';
@@ -136,7 +138,7 @@ export function checkCoordinatorBatch(
   options: AppendOptions,
 ): CheckedBatch | Rejected {
   const header = readBatchHeader(records, 0);
-  if (header?.magic !== 2 || header.sizeInBytes !== records.byteLength || header.recordCount < 1) {
+  if (header?.magic !== currentMagic || header.sizeInBytes !== records.byteLength || header.recordCount < 1) {
     return reject(
       ErrorCode.INVALID_RECORD,
       `expected exactly one non-empty record batch in ${records.byteLength} bytes`,
@@ -180,7 +182,7 @@ function withRecords(batch: CheckedBatch, { codec, payload }: RecompressedRecord
     producerId,
     producerEpoch,
     baseSequence,
-    attributes: (header.attributes & ~7) | codecId(codec),
+    attributes: (header.attributes & ~attributeBits.codec) | codecId(codec),
   });
   const rebuilt = Chunks.of(bytes);
   return { ...batch, records: rebuilt, header: readBatchHeader(rebuilt, 0) ?? header };
@@ -257,7 +259,12 @@ export function checkReplicated(records: Chunks, options: AppendOptions, nextOff
 
 function wrongWithReplicated(header: BatchHeader, expected: number): Rejected | undefined {
   const { baseOffset, lastOffsetDelta, magic, batchLength } = header;
-  if (magic !== 2 || batchLength < 49 || lastOffsetDelta < 0 || !Number.isSafeInteger(baseOffset)) {
+  if (
+    magic !== currentMagic ||
+    batchLength < minBatchLength ||
+    lastOffsetDelta < 0 ||
+    !Number.isSafeInteger(baseOffset)
+  ) {
     return reject(ErrorCode.CORRUPT_MESSAGE, `invalid batch header at expected offset ${expected}`);
   }
   if (baseOffset < expected) {

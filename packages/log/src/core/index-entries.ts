@@ -1,5 +1,8 @@
 /** Reads, writes and searches the fixed-size entries of index files and producer snapshots. */
 
+export const offsetEntryBytes = 8;
+export const timeEntryBytes = 12;
+
 /** Reads an int64 without a BigInt, which is about ten times faster. */
 export function readInt64(bytes: Buffer, at: number): number {
   return bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);

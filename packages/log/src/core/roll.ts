@@ -1,12 +1,17 @@
 /** Decides when to roll a new active segment. */
+import { offsetEntryBytes, timeEntryBytes } from './index-entries.ts';
 import type { LogConfig } from './log-config.ts';
 import { entryBytes } from './producers/producer-snapshot.ts';
 
+/** A maximum age for `PartitionLog.rollIfOld` that every segment exceeds. */
+export const anyAge = -1;
+
 const int32Max = 0x7fff_ffff;
+const dayMs = 86_400_000;
 /** A snapshot of fewer producers never delays a roll. */
 const largeSnapshotProducers = 1000;
 /** The longest time span of a segment whose roll a large snapshot delays. It is the default of segment.ms. */
-const extendedSpanMaxMs = 7 * 86_400_000;
+const extendedSpanMaxMs = 7 * dayMs;
 /** That span is also at most this part of retention.ms, because a segment expires only with its newest record. */
 const extendedSpanPerRetention = 0.02;
 /**
@@ -43,8 +48,8 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   const spanMs = Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config));
   if (exceedsSpan(active, incoming, spanMs, wallNow)) return true;
   return (
-    active.indexEntries >= Math.floor(config.segmentIndexBytes / 8) ||
-    active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / 12) - 1
+    active.indexEntries >= Math.floor(config.segmentIndexBytes / offsetEntryBytes) ||
+    active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / timeEntryBytes) - 1
   );
 }
 
@@ -79,7 +84,8 @@ function maxSpanMs(active: ActiveSegment, { segmentMs, retentionMs }: LogConfig,
  */
 function compactedSpanMs({ cleanupPolicy, minCompactionLagMs, maxCompactionLagMs }: LogConfig): number {
   if (!cleanupPolicy.includes('compact')) return Infinity;
-  return Math.max(maxCompactionLagMs - minCompactionLagMs, Math.min(maxCompactionLagMs / 10, 86_400_000));
+  const lowerBoundMs = Math.min(maxCompactionLagMs / 10, dayMs);
+  return Math.max(maxCompactionLagMs - minCompactionLagMs, lowerBoundMs);
 }
 
 /** The size at which a segment rolls even at max.log.segments. It is the default of segment.bytes. */

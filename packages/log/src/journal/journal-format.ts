@@ -13,6 +13,10 @@ import { hasBlankSector } from '../segment/torn-write.ts';
 const version = 1;
 const groupHeaderBytes = 9;
 const entryHeaderBytes = 12;
+const positionBytes = 6;
+/** The byte positions of the fields. */
+const groupField = { size: 4, version: 8 } as const;
+const entryField = { position: 2, length: 8 } as const;
 
 /** An entry starts with this many bytes that were already durable. Replay uses them to recognize the segment file. */
 export const overlapBytes = 64;
@@ -56,12 +60,12 @@ export async function encodeGroup<Range extends SegmentRange>(
     groupHeaderBytes,
   );
   const group = Buffer.allocUnsafe(size);
-  group.writeUInt32BE(size, 4);
-  let at = group.writeUInt8(version, 8);
+  group.writeUInt32BE(size, groupField.size);
+  let at = group.writeUInt8(version, groupField.version);
   const reads: Promise<void>[] = [];
   for (const range of ranges) {
     at = group.writeUInt16BE(range.name.length, at);
-    at = group.writeUIntBE(range.position, at, 6);
+    at = group.writeUIntBE(range.position, at, positionBytes);
     at = group.writeUInt32BE(range.length, at);
     at += group.write(range.name, at, 'latin1');
     const reading = read(range, group.subarray(at, at + range.length));
@@ -81,23 +85,29 @@ export function decodeFile(
   const entries: JournalEntry[] = [];
   let rest = content;
   while (rest.length >= groupHeaderBytes) {
-    const group = rest.subarray(0, rest.readUInt32BE(4));
+    const group = rest.subarray(0, rest.readUInt32BE(groupField.size));
     if (group.length < groupHeaderBytes || group.readUInt32BE(0) !== checksumOf(file, group)) break;
-    if (group[8] !== version) throw new DiskError('OTHER', file.path, unknownFormat('the journal', group.readUInt8(8)));
+    if (group[groupField.version] !== version)
+      throw new DiskError('OTHER', file.path, unknownFormat('the journal', group.readUInt8(groupField.version)));
     for (let at = groupHeaderBytes; at < group.length;) {
       const start = at + entryHeaderBytes + group.readUInt16BE(at);
-      const end = start + group.readUInt32BE(at + 8);
+      const end = start + group.readUInt32BE(at + entryField.length);
       const name = group.toString('latin1', at + entryHeaderBytes, start);
-      entries.push({ name, position: group.readUIntBE(at + 2, 6), bytes: group.subarray(start, end) });
+      entries.push({
+        name,
+        position: group.readUIntBE(at + entryField.position, positionBytes),
+        bytes: group.subarray(start, end),
+      });
       at = end;
     }
     rest = rest.subarray(group.length);
   }
-  const size = rest.length < groupHeaderBytes ? Infinity : Math.max(groupHeaderBytes, rest.readUInt32BE(4));
+  const size =
+    rest.length < groupHeaderBytes ? Infinity : Math.max(groupHeaderBytes, rest.readUInt32BE(groupField.size));
   const isCorrupt = size <= rest.length && !hasBlankSector(rest.subarray(0, size), content.length - rest.length);
   return { entries, tornBytes: rest.length, isCorrupt };
 }
 
 function checksumOf({ number }: JournalFileName, group: Buffer): number {
-  return crc32c(group.subarray(4), number >>> 0);
+  return crc32c(group.subarray(groupField.size), number >>> 0);
 }

@@ -153,7 +153,8 @@ export class TailCache implements LruNode<TailCache> {
       byteLength,
       batches: batches.length > 1 ? batches : undefined,
     });
-    if (block.appends++ > 0) return;
+    block.appends++;
+    if (block.appends > 1) return;
     this.#heldBytes += block.heldBytes;
     const maxBytes = this.#budget.maxBytesWith(records);
     while (this.#heldBytes > maxBytes && this.#start < this.#kept.length - 1) this.dropFirst();
@@ -169,7 +170,10 @@ export class TailCache implements LruNode<TailCache> {
     let index = this.#find(offset);
     let kept = this.#kept[index];
     // If the offset is in a gap that compaction left on the leader, start at the next append.
-    if (kept !== undefined && offset > kept.lastOffset) kept = this.#kept[++index];
+    if (kept !== undefined && offset > kept.lastOffset) {
+      index++;
+      kept = this.#kept[index];
+    }
     if (kept === undefined) return undefined;
     this.#budget.touch(this);
     this.#oldestRead = Math.min(this.#oldestRead, kept.firstOffset);

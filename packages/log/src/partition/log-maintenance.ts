@@ -54,7 +54,8 @@ export class LogMaintenance {
 
   /** Aborts when a move starts to wait for the cleaning, so that a throttled cleaner can stop sleeping. */
   get cleaningInterruption(): AbortSignal {
-    return (this.#interruption ??= new AbortController()).signal;
+    this.#interruption ??= new AbortController();
+    return this.#interruption.signal;
   }
 
   /** The offset where the last compaction ended. The log has no duplicate keys below it. */
@@ -110,7 +111,8 @@ export class LogMaintenance {
       const onAbort = (): void => settle(undefined);
       signal.addEventListener('abort', onAbort);
       this.#startMove = () => settle(this.acquire('move'));
-      (this.#interruption ??= new AbortController()).abort();
+      this.#interruption ??= new AbortController();
+      this.#interruption.abort();
     });
   }
 

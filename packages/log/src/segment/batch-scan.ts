@@ -3,10 +3,10 @@
  * batches, and allocates nothing per batch.
  */
 import { crc32c } from '@tidelog/base';
+import { batchHeaderLength } from '@tidelog/protocol';
+import { currentMagic, headerField, lengthOverhead, minBatchLength } from '../core/batch-layout.ts';
+import { readInt64 } from '../core/index-entries.ts';
 
-const headerBytes = 61;
-const lengthOverhead = 12;
-const currentMagic = 2;
 /** The position in a batch where the CRC field ends. The CRC covers all bytes from here on. */
 export const crcEnd = 21;
 
@@ -27,13 +27,13 @@ export class BatchScan {
   /** Parses the header at the current position. Returns false if it is incomplete or invalid. */
   readHeader(): boolean {
     const { bytes, at } = this;
-    if (at + headerBytes > bytes.length) return false;
-    const length = bytes.readInt32BE(at + 8);
-    const lastOffsetDelta = bytes.readInt32BE(at + 23);
-    if (length < headerBytes - lengthOverhead || bytes[at + 16] !== currentMagic || lastOffsetDelta < 0) return false;
-    this.baseOffset = bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
+    if (at + batchHeaderLength > bytes.length) return false;
+    const length = bytes.readInt32BE(at + headerField.batchLength);
+    const lastOffsetDelta = bytes.readInt32BE(at + headerField.lastOffsetDelta);
+    if (length < minBatchLength || bytes[at + headerField.magic] !== currentMagic || lastOffsetDelta < 0) return false;
+    this.baseOffset = readInt64(bytes, at);
     this.lastOffset = this.baseOffset + lastOffsetDelta;
-    this.maxTimestamp = bytes.readInt32BE(at + 35) * 0x1_0000_0000 + bytes.readUInt32BE(at + 39);
+    this.maxTimestamp = readInt64(bytes, at + headerField.maxTimestamp);
     this.sizeInBytes = length + lengthOverhead;
     return true;
   }
@@ -41,8 +41,8 @@ export class BatchScan {
   /** Reads the base offset at a position without parsing that header. Returns Infinity if the header is incomplete. */
   baseOffsetAt(at: number): number {
     const { bytes } = this;
-    if (at + headerBytes > bytes.length) return Infinity;
-    return bytes.readInt32BE(at) * 0x1_0000_0000 + bytes.readUInt32BE(at + 4);
+    if (at + batchHeaderLength > bytes.length) return Infinity;
+    return readInt64(bytes, at);
   }
 
   /** True if the current batch ends inside the buffer. */
@@ -53,7 +53,7 @@ export class BatchScan {
   /** True if the CRC of the current batch is valid. The batch must be complete. */
   get hasValidCrc(): boolean {
     const { bytes, at, sizeInBytes } = this;
-    return crc32c(bytes.subarray(at + crcEnd, at + sizeInBytes)) === bytes.readUInt32BE(at + crcEnd - 4);
+    return crc32c(bytes.subarray(at + crcEnd, at + sizeInBytes)) === bytes.readUInt32BE(at + headerField.crc);
   }
 
   /** Returns true if a batch starts here and ends with the offset. */

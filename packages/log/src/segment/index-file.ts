@@ -14,10 +14,13 @@
  * makes lookups slower until it is rebuilt but does not change their results.
  */
 import { crc32c, DiskError } from '@tidelog/base';
-import { countWhile, readInt64, writeInt64 } from '../core/index-entries.ts';
+import { countWhile, offsetEntryBytes, readInt64, timeEntryBytes, writeInt64 } from '../core/index-entries.ts';
 import type { FileChecksum } from '../core/segment-summary.ts';
 import type { FileQueue } from './file-queue.ts';
 import type { IndexCache } from './index-cache.ts';
+
+/** Each entry ends with its value, an int32. */
+const valueBytes = 4;
 
 /** The number of entries to buffer before appending them to the file. */
 export const spillEntries = 512;
@@ -61,7 +64,7 @@ export class IndexFile {
   /** Without a checksum, the index starts empty and replaces any existing file. */
   constructor(kind: IndexKind, host: IndexHost, checksum?: FileChecksum) {
     this.kind = kind;
-    this.entryBytes = kind === 'offset' ? 8 : 12;
+    this.entryBytes = kind === 'offset' ? offsetEntryBytes : timeEntryBytes;
     this.#host = host;
     this.#inFile = (checksum?.size ?? 0) / this.entryBytes;
     this.#crc = checksum?.crc ?? 0;
@@ -100,7 +103,7 @@ export class IndexFile {
     const at = this.#tailCount * this.entryBytes;
     if (this.kind === 'offset') this.#tail.writeInt32BE(key, at);
     else writeInt64(this.#tail, key, at);
-    this.#tail.writeInt32BE(value, at + this.entryBytes - 4);
+    this.#tail.writeInt32BE(value, at + this.entryBytes - valueBytes);
     this.#tailCount++;
   }
 
@@ -270,6 +273,6 @@ export class IndexFile {
 
   #entryAt(bytes: Buffer, index: number): IndexEntry {
     const at = index * this.entryBytes;
-    return { key: this.#keyAt(bytes, index), value: bytes.readInt32BE(at + this.entryBytes - 4) };
+    return { key: this.#keyAt(bytes, index), value: bytes.readInt32BE(at + this.entryBytes - valueBytes) };
   }
 }

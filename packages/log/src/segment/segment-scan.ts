@@ -4,6 +4,7 @@
  */
 import { Chunks } from '@tidelog/base';
 import { maxOffsetDelta, readBatchHeader, verifyCrc, type BatchHeader } from '@tidelog/protocol';
+import { currentMagic, minBatchLength } from '../core/batch-layout.ts';
 import type { Segment } from './segment.ts';
 
 const sliceBytes = 1024 * 1024;
@@ -101,8 +102,8 @@ function problemOf(
   header: BatchHeader,
   { expected, maxOffset, lowestEpoch }: Readonly<Record<'expected' | 'maxOffset' | 'lowestEpoch', number>>,
 ): string | undefined {
-  if (header.magic !== 2) return `unsupported record format version ${header.magic}`;
-  if (header.batchLength < 49) return `invalid batch size ${header.sizeInBytes}`;
+  if (header.magic !== currentMagic) return `unsupported record format version ${header.magic}`;
+  if (header.batchLength < minBatchLength) return `invalid batch size ${header.sizeInBytes}`;
   if (header.lastOffsetDelta < 0) return `invalid last offset delta ${header.lastOffsetDelta}`;
   if (!(header.baseOffset >= expected)) return `base offset ${header.baseOffset} is below the expected ${expected}`;
   if (header.lastOffset > maxOffset) return `last offset ${header.lastOffset} is above the maximum ${maxOffset}`;

@@ -11,6 +11,8 @@ import type { Leader, ReplicaProgress } from './states.ts';
 
 /** The leader stops tracking an observer that has not fetched for this long. */
 const observerSessionMs = 300_000;
+/** The check-quorum timeout as a multiple of the fetch timeout. */
+export const checkQuorumFactor = 1.5;
 
 export function addProgress(leader: Leader, { id, directoryId }: ReplicaKey): ReplicaProgress {
   const key = { id, directoryId };
@@ -47,7 +49,7 @@ export function recordContact(member: Member, leader: Leader, replica: ReplicaKe
   const present = [...leader.fetchedVoters].filter((id) => log.voters.get(id) !== undefined).length;
   if (present < needed) return;
   leader.fetchedVoters.clear();
-  leader.checkQuorumDeadline = now + config.fetchTimeoutMs * 1.5;
+  leader.checkQuorumDeadline = now + config.fetchTimeoutMs * checkQuorumFactor;
 }
 
 /** Updates the leader's own progress, then advances the high watermark to the offset that a majority has synced. */

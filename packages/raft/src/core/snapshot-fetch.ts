@@ -24,13 +24,13 @@ export function beginTransfer(member: Member, role: Follower, id: OffsetAndEpoch
     return;
   }
   if (stopIfSnapshotConflicts(member, id)) return;
-  role.snapshot = { id, position: -1, installing: false };
+  role.snapshot = { id, position: undefined, installing: false };
   member.emit({ kind: 'openSnapshotPart', id });
 }
 
 export function pollTransfer(member: Member, role: Follower, transfer: SnapshotTransfer): void {
   if (transfer.installing) return;
-  if (transfer.position < 0) return;
+  if (transfer.position === undefined) return;
   member.send(role.leader, {
     kind: 'fetchSnapshot',
     replica: member.local,
@@ -43,7 +43,7 @@ export function pollTransfer(member: Member, role: Follower, transfer: SnapshotT
 
 export function onSnapshotPartOpened(member: Member, id: OffsetAndEpoch, position: number): void {
   const transfer = transferOf(member, id);
-  if (transfer !== undefined && transfer.position < 0) transfer.position = position;
+  if (transfer !== undefined && transfer.position === undefined) transfer.position = position;
 }
 
 export function onFetchSnapshotResponse(member: Member, call: InFlightRequest, response: FetchSnapshotResponse): void {

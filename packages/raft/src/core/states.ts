@@ -42,8 +42,8 @@ export interface Follower {
 
 export interface SnapshotTransfer {
   readonly id: OffsetAndEpoch;
-  /** The next byte position to fetch, or -1 until the partial file is open. */
-  position: number;
+  /** The next byte position to fetch, or undefined until the partial file is open. */
+  position: number | undefined;
   /** True while the completely fetched file is being verified. */
   installing: boolean;
 }
@@ -136,8 +136,8 @@ export interface VoterChange {
   readonly deadline: number;
   /** The kraft.version range that the new voter supports. Undefined until its ApiVersions response arrives. */
   kraftVersions: VersionRange | undefined;
-  /** The offset of the VotersRecord, or -1 until it is appended. */
-  offset: number;
+  /** The offset of the VotersRecord, or undefined until it is appended. */
+  offset: number | undefined;
 }
 
 /** The member has resigned as the leader of this epoch and is waiting for a new election. */

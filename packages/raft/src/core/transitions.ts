@@ -18,15 +18,12 @@
 import { assert } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { canRunForElection } from './eligibility.ts';
-import { addProgress } from './leader-progress.ts';
+import { addProgress, checkQuorumFactor } from './leader-progress.ts';
 import type { ControlRecord } from './log-batch.ts';
 import { voteOf, type Member } from './member.ts';
 import { onQuorumReached } from './quorum-wait.ts';
 import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
 import type { Follower, Leader, RoleState } from './states.ts';
-
-/** The check-quorum timeout as a multiple of the fetch timeout. */
-const checkQuorumFactor = 1.5;
 
 export function becomeUnattached(
   member: Member,

@@ -9,7 +9,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { checkLeaderRequest } from './fetch.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import { appendControl } from './leader-append.ts';
-import { addProgress, isCaughtUp, isHighWatermarkKnown } from './leader-progress.ts';
+import { addProgress, checkQuorumFactor, isCaughtUp, isHighWatermarkKnown } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import type {
   AddVoterRequest,
@@ -39,7 +39,7 @@ export function handleAddVoter(member: Member, token: number, request: AddVoterR
     return respond(member, token, 'addVoter', { error: ErrorCode.DUPLICATE_VOTER, detail });
   }
   const deadline = member.now + Math.max(0, request.timeoutMs);
-  const change = { token, voter, endpoints, ackWhenCommitted, deadline, kraftVersions: undefined, offset: -1 };
+  const change = { token, voter, endpoints, ackWhenCommitted, deadline, kraftVersions: undefined, offset: undefined };
   role.voterChange = { kind: 'addVoter', ...change };
   pollVoterChange(member, role);
 }
@@ -156,7 +156,7 @@ function renameProgress(role: Leader, voters: readonly Voter[]): void {
 export function pollVoterChange(member: Member, role: Leader): void {
   const change = role.voterChange;
   if (change === undefined) return;
-  if (change.offset >= 0) {
+  if (change.offset !== undefined) {
     if (member.log.highWatermark > change.offset) finish(member, role, change);
     else if (member.now >= change.deadline) {
       finish(
@@ -169,7 +169,7 @@ export function pollVoterChange(member: Member, role: Leader): void {
     return;
   }
   if (change.kraftVersions !== undefined) tryAdd(member, role, { ...change, kraftVersions: change.kraftVersions });
-  if (role.voterChange?.offset !== -1) return;
+  if (role.voterChange === undefined || role.voterChange.offset !== undefined) return;
   if (member.now >= change.deadline) {
     const detail =
       change.kraftVersions === undefined
@@ -186,7 +186,7 @@ export function onApiVersionsResponse(member: Member, call: InFlightRequest, res
   const { role } = member;
   if (role.role !== 'leader') return;
   const change = role.voterChange;
-  if (change === undefined || change.offset >= 0 || call.to.nodeId !== change.voter.id) return;
+  if (change === undefined || change.offset !== undefined || call.to.nodeId !== change.voter.id) return;
   if (response.error !== ErrorCode.NONE) {
     finish(
       member,
@@ -224,7 +224,7 @@ function appendVoters(member: Member, role: Leader, voters: VoterSet): number {
   appendControl(member, role, [{ kind: 'voters', offset, voters }]);
   role.beginQuorumDeadline = member.now;
   // Give the new majority a full check-quorum period to fetch.
-  role.checkQuorumDeadline = member.now + member.config.fetchTimeoutMs * 1.5;
+  role.checkQuorumDeadline = member.now + member.config.fetchTimeoutMs * checkQuorumFactor;
   return offset;
 }
 

@@ -8,6 +8,8 @@
 import { crc32c, DiskError, type Disk } from '@tidelog/base';
 import { withFile } from './with-file.ts';
 
+const offsetDigits = 20;
+
 export class CommittedOffsetFile {
   readonly #disk: Disk;
   readonly #path: string;
@@ -23,7 +25,7 @@ export class CommittedOffsetFile {
   read(): number {
     if (this.#disk.stat(this.#path) === undefined) return 0;
     const content = this.#disk.readFile(this.#path);
-    const offset = Number(content.toString('latin1', 0, 20));
+    const offset = Number(content.toString('latin1', 0, offsetDigits));
     return Number.isSafeInteger(offset) && content.equals(encode(offset)) ? offset : 0;
   }
 
@@ -54,6 +56,6 @@ export class CommittedOffsetFile {
 }
 
 function encode(offset: number): Buffer {
-  const digits = String(offset).padStart(20, '0');
+  const digits = String(offset).padStart(offsetDigits, '0');
   return Buffer.from(`${digits} ${crc32c(Buffer.from(digits)).toString(16).padStart(8, '0')}\n`);
 }

@@ -348,7 +348,8 @@ export class CheckpointWriter {
     this.#reportIfPartial(draft, cut);
     if (repeated) return this.#repeat(term, repeated, cut);
     term.repeatable = undefined;
-    const isRetry = term.unpublished++ > 0;
+    const isRetry = term.unpublished > 0;
+    term.unpublished++;
     const { partitions } = draft;
     // The leaders' entries can add a restored topic too, and its origin must stay until they are stored.
     term.needsRoot ||= [...missingOrigins].some((topicId) => partitions.has(partitionId({ topicId, partition: 0 })));

@@ -106,7 +106,8 @@ export class GarbageCollector {
       const keys: string[] = [];
       for await (const { key } of listAll(bucket, prefix)) {
         if (garbage.isInHistory(key)) break;
-        if (garbage.has(key) && keys.push(key) === keysPerBatch) await this.#delete(keys.splice(0), newest.generation);
+        if (garbage.has(key)) keys.push(key);
+        if (keys.length === keysPerBatch) await this.#delete(keys.splice(0), newest.generation);
       }
       await this.#delete(keys, newest.generation);
     }
@@ -186,7 +187,9 @@ export class GarbageCollector {
         await bucket.delete(key);
         this.#deleted.add();
       } catch (error) {
-        if (!(error instanceof BucketError) || ++failures === keysPerBatch) throw error;
+        if (!(error instanceof BucketError)) throw error;
+        failures++;
+        if (failures === keysPerBatch) throw error;
         onBucketError('collect', error);
       }
     });

@@ -41,7 +41,8 @@ export class PrefixClaimer {
   /** Claims the next generation, unless the cluster is the owner. Returns its generation, or an error message. */
   promote(options: { readonly isForced: boolean }): Promise<number | string> {
     if (options.isForced) return this.#promote(options);
-    return (this.#promotion ??= this.#promote(options).finally(() => (this.#promotion = undefined)));
+    this.#promotion ??= this.#promote(options).finally(() => (this.#promotion = undefined));
+    return this.#promotion;
   }
 
   async #promote({ isForced }: { readonly isForced: boolean }): Promise<number | string> {

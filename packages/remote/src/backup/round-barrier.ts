@@ -59,7 +59,9 @@ export class RoundBarrier {
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = this.#timers.after(timeoutMs, resolve);
     // A broker that waits at another step has left the round, so it does not delay the others.
-    this.#onArrival = () => void (brokerIds.every((id) => this.#waiting.has(id)) && resolve());
+    this.#onArrival = () => {
+      if (brokerIds.every((id) => this.#waiting.has(id))) resolve();
+    };
     this.#onArrival();
     await promise;
     timer.cancel();

@@ -90,16 +90,16 @@ export function checkpointKey(name: Omit<CheckpointName, 'key'>): string {
 export function parseCheckpointKey(key: string): CheckpointName | undefined {
   const match = /^checkpoints\/(\d{6})-(\d{12})-(\d+)-(\d+)-(consistent|partial)(-root)?(-drops)?$/.exec(key);
   if (match === null) return undefined;
-  const [generation = 0, sequence = 0, time = 0, durationMs = 0] = match.slice(1, 5).map(Number);
+  const [, generation, sequence, time, durationMs, consistency, root, drops] = match;
   return {
     key,
-    generation,
-    sequence,
-    time,
-    durationMs,
-    isConsistent: match[5] === 'consistent',
-    isRoot: match[6] !== undefined,
-    dropsTopic: match[7] !== undefined,
+    generation: Number(generation),
+    sequence: Number(sequence),
+    time: Number(time),
+    durationMs: Number(durationMs),
+    isConsistent: consistency === 'consistent',
+    isRoot: root !== undefined,
+    dropsTopic: drops !== undefined,
   };
 }
 

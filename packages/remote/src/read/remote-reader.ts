@@ -163,7 +163,8 @@ export class RemoteReader {
         if (!this.#objects.prefetch(ref, context, count < 2 ? 0.75 : 0.5)) return;
         bytes += ref.chunk.size;
       }
-      if (++count >= (isSequential ? readAheadChunks : 2) || bytes >= readAheadBytes) return;
+      count++;
+      if (count >= (isSequential ? readAheadChunks : 2) || bytes >= readAheadBytes) return;
     }
   }
 }

@@ -106,11 +106,11 @@ async function restoreFrom(
   // An init container runs this on every start, so a restore that has already happened must not be able to fail.
   const all = await listCheckpoints(bucket);
   const found = all.at(-1)?.generation ?? 0;
-  if (found > (fromGeneration ?? found)) return { kind: 'alreadyRestored', generation: found };
+  if (fromGeneration !== undefined && found > fromGeneration) return { kind: 'alreadyRestored', generation: found };
   const backup = await readBackup(bucket, { ...options, among: all });
   if (backup === undefined) throw new StorageError(`${config.settings.current['remote.storage.url']} has no backup`);
   const { image, checkpoint } = backup;
-  if (found < (fromGeneration ?? found))
+  if (fromGeneration !== undefined && found < fromGeneration)
     throw new StorageError(`the backup is of generation ${found}, not ${fromGeneration}`);
   checkUnused(options, { isResumed });
   const newest = await readFirstCheckpoint(bucket, all.toReversed());

@@ -10,6 +10,7 @@ import type { OffsetRange } from '../producers/transaction-index.ts';
 import { KeyHash } from './key-hash.ts';
 
 const wordsPerSlot = 5;
+const offsetWord = 4;
 const bytesPerSlot: number = wordsPerSlot * 4;
 const relativeMax = 0xffff_fffe;
 /** The maximum number of hash table slots. It keeps array indexes within V8's small integer range. */
@@ -59,19 +60,19 @@ export class KeyMap {
     if (relative > relativeMax) return false;
     const slot = this.#find(bytes, start, end);
     const table = this.#table;
-    if (table[slot + 4] === 0) {
+    if (table[slot + offsetWord] === 0) {
       if (this.size >= this.capacity) return false;
       this.size++;
       table.set(this.#hash.words, slot);
     }
-    table[slot + 4] = relative + 1;
+    table[slot + offsetWord] = relative + 1;
     this.latestOffset = offset;
     return true;
   }
 
   /** Returns the last offset of a key, or -1 if the key is not in the map. */
   offsetOf(bytes: Buffer, start: number, end: number): number {
-    const relative = this.#table[this.#find(bytes, start, end) + 4] as number;
+    const relative = this.#table[this.#find(bytes, start, end) + offsetWord] as number;
     return relative === 0 ? -1 : this.#baseOffset + (relative >>> 0) - 1;
   }
 
@@ -86,7 +87,7 @@ export class KeyMap {
     const table = this.#table;
     const last = this.#slots * wordsPerSlot;
     let at = Math.floor((((b ^ d) >>> 0) / 0x1_0000_0000) * this.#slots) * wordsPerSlot;
-    while (table[at + 4] !== 0) {
+    while (table[at + offsetWord] !== 0) {
       if (table[at] === a && table[at + 1] === b && table[at + 2] === c && table[at + 3] === d) return at;
       at += wordsPerSlot;
       if (at === last) at = 0;

@@ -5,19 +5,17 @@
  */
 import { crc32c } from '@tidelog/base';
 import {
+  attributeBits,
   batchHeaderLength,
+  crcStart,
   readVarlong,
   sizeOfVarlong,
   writeVarint,
   writeVarlong,
   type BatchHeader,
 } from '@tidelog/protocol';
+import { headerField, lengthOverhead } from '../batch-layout.ts';
 import { writeInt64 } from '../index-entries.ts';
-
-/** The size of the base offset and length fields, which the batch length excludes. */
-const lengthOverhead = 12;
-const codecBits = 0x07;
-const horizonBit = 0x40;
 
 export interface KeptRecords {
   /** The decompressed records of the original batch. */
@@ -57,16 +55,16 @@ export function rebuildBatch({ head, header, records, recordCount, maxTimestamp,
   const batch = Buffer.allocUnsafe(batchHeaderLength + records.length);
   head.copy(batch, 0, 0, batchHeaderLength);
   records.copy(batch, batchHeaderLength);
-  batch.writeInt32BE(batch.length - lengthOverhead, 8);
-  batch.writeInt32BE(recordCount, 57);
+  batch.writeInt32BE(batch.length - lengthOverhead, headerField.batchLength);
+  batch.writeInt32BE(recordCount, headerField.recordCount);
   let { attributes } = header;
-  if (recordCount === 0) attributes &= ~(codecBits | horizonBit);
-  else if (horizon !== undefined) attributes |= horizonBit;
-  batch.writeInt16BE(attributes, 21);
-  if (recordCount === 0) writeInt64(batch, -1, 27);
-  else if (horizon !== undefined) writeInt64(batch, horizon, 27);
-  if (header.timestampType === 'CreateTime') writeInt64(batch, maxTimestamp, 35);
-  batch.writeUInt32BE(crc32c(batch.subarray(21)), 17);
+  if (recordCount === 0) attributes &= ~(attributeBits.codec | attributeBits.deleteHorizon);
+  else if (horizon !== undefined) attributes |= attributeBits.deleteHorizon;
+  batch.writeInt16BE(attributes, headerField.attributes);
+  if (recordCount === 0) writeInt64(batch, -1, headerField.baseTimestamp);
+  else if (horizon !== undefined) writeInt64(batch, horizon, headerField.baseTimestamp);
+  if (header.timestampType === 'CreateTime') writeInt64(batch, maxTimestamp, headerField.maxTimestamp);
+  batch.writeUInt32BE(crc32c(batch.subarray(crcStart)), headerField.crc);
   return batch;
 }
 

@@ -5,6 +5,7 @@
  * Retention deletes only whole segments, and a segment expires with its newest record. If each cleaning merged newer
  * records into the oldest segment, nothing would ever expire. A group therefore covers a small part of the retention.
  */
+import { offsetEntryBytes, timeEntryBytes } from '../index-entries.ts';
 import type { LogConfig } from '../log-config.ts';
 
 export interface GroupedSegment {
@@ -37,8 +38,8 @@ export function groupSegments<S extends GroupedSegment>(
   config: GroupConfig,
 ): S[][] {
   const sizeMax = maxGroupBytes(config);
-  const indexMax = Math.floor(config.segmentIndexBytes / 8);
-  const timeIndexMax = Math.floor(config.segmentIndexBytes / 12) - 1;
+  const indexMax = Math.floor(config.segmentIndexBytes / offsetEntryBytes);
+  const timeIndexMax = Math.floor(config.segmentIndexBytes / timeEntryBytes) - 1;
   const groups: S[][] = [];
   let group: S[] = [];
   let size = 0;

@@ -20,8 +20,20 @@ import {
   type ProducerEntry,
 } from './producer-entry.ts';
 
+const version = 1;
 const headerBytes = 10;
 export const entryBytes = 46;
+/** The byte positions of the fields. */
+const headerField = { crc: 2, count: 6 } as const;
+const entryField = {
+  producerEpoch: 8,
+  lastSequence: 10,
+  lastOffset: 14,
+  offsetDelta: 22,
+  timestamp: 26,
+  coordinatorEpoch: 34,
+  currentTxnFirstOffset: 38,
+} as const;
 
 /** Encodes a snapshot incrementally, because a partition may have hundreds of thousands of producers. */
 export class SnapshotEncoder {
@@ -35,8 +47,8 @@ export class SnapshotEncoder {
     let count = 0;
     for (const entry of producers) count += Math.max(1, batchCountOf(entry));
     this.bytes = Buffer.allocUnsafe(headerBytes + count * entryBytes);
-    this.bytes.writeInt16BE(1, 0);
-    this.bytes.writeInt32BE(count, 6);
+    this.bytes.writeInt16BE(version, 0);
+    this.bytes.writeInt32BE(count, headerField.count);
   }
 
   /** Encodes up to `count` more producers. Returns true when the snapshot is complete. */
@@ -44,7 +56,7 @@ export class SnapshotEncoder {
     const end = Math.min(this.#done + count, this.#producers.length);
     for (; this.#done < end; this.#done++) this.#encode(this.#producers[this.#done] as ProducerEntry);
     if (end < this.#producers.length) return false;
-    this.bytes.writeUInt32BE(crc32c(this.bytes.subarray(6)), 2);
+    this.bytes.writeUInt32BE(crc32c(this.bytes.subarray(headerField.count)), headerField.crc);
     return true;
   }
 
@@ -64,22 +76,22 @@ export class SnapshotEncoder {
     const at = this.#at;
     this.#at += entryBytes;
     writeInt64(bytes, entry.producerId, at);
-    bytes.writeInt16BE(entry.producerEpoch, at + 8);
-    bytes.writeInt32BE(batch.lastSequence, at + 10);
-    writeInt64(bytes, batch.lastOffset, at + 14);
-    bytes.writeInt32BE(batch.offsetDelta, at + 22);
-    writeInt64(bytes, lastTimestamp, at + 26);
-    bytes.writeInt32BE(entry.coordinatorEpoch, at + 34);
-    writeInt64(bytes, currentTxnFirstOffset, at + 38);
+    bytes.writeInt16BE(entry.producerEpoch, at + entryField.producerEpoch);
+    bytes.writeInt32BE(batch.lastSequence, at + entryField.lastSequence);
+    writeInt64(bytes, batch.lastOffset, at + entryField.lastOffset);
+    bytes.writeInt32BE(batch.offsetDelta, at + entryField.offsetDelta);
+    writeInt64(bytes, lastTimestamp, at + entryField.timestamp);
+    bytes.writeInt32BE(entry.coordinatorEpoch, at + entryField.coordinatorEpoch);
+    writeInt64(bytes, currentTxnFirstOffset, at + entryField.currentTxnFirstOffset);
   }
 }
 
 const noBatch: CachedBatch = { lastSequence: -1, lastOffset: -1, offsetDelta: 0, timestamp: -1 };
 
 export function isValidSnapshot(bytes: Buffer): boolean {
-  if (bytes.length < headerBytes || bytes.readInt16BE(0) !== 1) return false;
-  if (bytes.readUInt32BE(2) !== crc32c(bytes.subarray(6))) return false;
-  return bytes.length === headerBytes + bytes.readInt32BE(6) * entryBytes;
+  if (bytes.length < headerBytes || bytes.readInt16BE(0) !== version) return false;
+  if (bytes.readUInt32BE(headerField.crc) !== crc32c(bytes.subarray(headerField.count))) return false;
+  return bytes.length === headerBytes + bytes.readInt32BE(headerField.count) * entryBytes;
 }
 
 export function decodeSnapshot(bytes: Buffer): ProducerEntry[] | undefined {
@@ -106,20 +118,20 @@ function decodeEntry(bytes: Buffer, at: number, previous: ProducerEntry | undefi
   const int64 = (position: number): number => readInt64(bytes, at + position);
   const producerId = int64(0);
   const before = previous?.producerId === producerId ? previous.batches : noBatches;
-  const lastOffset = int64(14);
-  const timestamp = int64(26);
+  const lastOffset = int64(entryField.lastOffset);
+  const timestamp = int64(entryField.timestamp);
   const batch = {
-    lastSequence: bytes.readInt32BE(at + 10),
+    lastSequence: bytes.readInt32BE(at + entryField.lastSequence),
     lastOffset,
-    offsetDelta: bytes.readInt32BE(at + 22),
+    offsetDelta: bytes.readInt32BE(at + entryField.offsetDelta),
     timestamp,
   };
   return {
     producerId,
-    producerEpoch: bytes.readInt16BE(at + 8),
-    coordinatorEpoch: bytes.readInt32BE(at + 34),
+    producerEpoch: bytes.readInt16BE(at + entryField.producerEpoch),
+    coordinatorEpoch: bytes.readInt32BE(at + entryField.coordinatorEpoch),
     lastTimestamp: timestamp,
-    currentTxnFirstOffset: int64(38),
+    currentTxnFirstOffset: int64(entryField.currentTxnFirstOffset),
     batches: lastOffset >= 0 ? appendBatch(before, batch) : before,
   };
 }

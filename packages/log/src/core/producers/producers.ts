@@ -346,7 +346,8 @@ export class Producers {
     let index = 0;
     for (const entry of this.#entries.values()) {
       if (index % stride === 0) offsets.push(lastOffsetOf(entry));
-      if (++index % producersPerStep === 0) yield 0;
+      index++;
+      if (index % producersPerStep === 0) yield 0;
     }
     return Float64Array.from(offsets).sort()[Math.ceil((index - count - 1) / stride)] ?? -Infinity;
   }

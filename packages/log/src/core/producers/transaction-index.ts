@@ -9,6 +9,8 @@
 import { countWhile, readInt64, writeInt64 } from '../index-entries.ts';
 
 export const txnEntryBytes = 34;
+/** The byte positions of the fields. */
+const entryField = { producerId: 2, firstOffset: 10, lastOffset: 18, lastStableOffset: 26 } as const;
 
 export interface AbortedEntry {
   readonly producerId: number;
@@ -25,18 +27,18 @@ export interface OffsetRange {
 
 export function writeAborted(entry: AbortedEntry, bytes: Buffer, at: number): void {
   bytes.writeInt16BE(0, at);
-  writeInt64(bytes, entry.producerId, at + 2);
-  writeInt64(bytes, entry.firstOffset, at + 10);
-  writeInt64(bytes, entry.lastOffset, at + 18);
-  writeInt64(bytes, entry.lastStableOffset, at + 26);
+  writeInt64(bytes, entry.producerId, at + entryField.producerId);
+  writeInt64(bytes, entry.firstOffset, at + entryField.firstOffset);
+  writeInt64(bytes, entry.lastOffset, at + entryField.lastOffset);
+  writeInt64(bytes, entry.lastStableOffset, at + entryField.lastStableOffset);
 }
 
 function readAborted(bytes: Buffer, at: number): AbortedEntry {
   return {
-    producerId: readInt64(bytes, at + 2),
-    firstOffset: readInt64(bytes, at + 10),
-    lastOffset: readInt64(bytes, at + 18),
-    lastStableOffset: readInt64(bytes, at + 26),
+    producerId: readInt64(bytes, at + entryField.producerId),
+    firstOffset: readInt64(bytes, at + entryField.firstOffset),
+    lastOffset: readInt64(bytes, at + entryField.lastOffset),
+    lastStableOffset: readInt64(bytes, at + entryField.lastStableOffset),
   };
 }
 
@@ -53,14 +55,17 @@ export function decodeAborted(bytes: Buffer): AbortedEntry[] | undefined {
 
 /** Returns the number of entries whose marker is below the offset. Entries are sorted by marker offset. */
 export function countAbortedBelow(index: Buffer, offset: number): number {
-  return countWhile(index.length / txnEntryBytes, (entry) => readInt64(index, entry * txnEntryBytes + 18) < offset);
+  return countWhile(
+    index.length / txnEntryBytes,
+    (entry) => readInt64(index, entry * txnEntryBytes + entryField.lastOffset) < offset,
+  );
 }
 
 /** Adds the entries that overlap the range to `out`. Returns true if later segments need not be searched. */
 export function collectAborted(index: Buffer, { from, to }: OffsetRange, out: AbortedEntry[]): boolean {
   for (let at = countAbortedBelow(index, from) * txnEntryBytes; at < index.length; at += txnEntryBytes) {
-    if (readInt64(index, at + 10) < to) out.push(readAborted(index, at));
-    if (readInt64(index, at + 26) >= to) return true;
+    if (readInt64(index, at + entryField.firstOffset) < to) out.push(readAborted(index, at));
+    if (readInt64(index, at + entryField.lastStableOffset) >= to) return true;
   }
   return false;
 }

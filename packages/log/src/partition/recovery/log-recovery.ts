@@ -9,6 +9,7 @@
  */
 import { Chunks, crc32c, DiskError, must, Scheduler } from '@tidelog/base';
 import { batchHeaderLength, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
+import { currentMagic } from '../../core/batch-layout.ts';
 import type { EpochStart } from '../../core/leader-epochs.ts';
 import { planSegment } from '../../core/load-plan.ts';
 import { snapshotEntries } from '../../core/producers/producer-snapshot.ts';
@@ -30,6 +31,8 @@ import { removeFiles, removeSnapshots, setSegmentsAside } from '../segment-files
 
 /** Startup reads a segment up to this size synchronously, because the thread pool would cost more than the read. */
 const smallSegmentBytes = 64 * 1024;
+/** All bytes of a base offset but the last. */
+const baseOffsetHighBytes = 7;
 
 export class LogRecovery {
   readonly state: LogState;
@@ -235,7 +238,10 @@ export class LogRecovery {
   /** Returns true if the batches from the position on lead to one that ends at the recovery point. */
   async #hasDurableBatch(segment: Segment, from: number): Promise<boolean> {
     let end = -1;
-    const until = ({ header }: ScannedBatch): boolean => (end = header.nextOffset) >= this.#recoverFrom;
+    const until = ({ header }: ScannedBatch): boolean => {
+      end = header.nextOffset;
+      return end >= this.#recoverFrom;
+    };
     await scanSegment(segment, { from, size: segment.sizeInBytes, checkCrc: true, until });
     return end === this.#recoverFrom;
   }
@@ -260,10 +266,10 @@ export class LogRecovery {
     // A batch can end in zeros, but a torn write also leaves the rest of the sector blank.
     const bytes = await file.readAsync(from, Math.min(size, roundUpToSector(from + sizeInBytes)) - from);
     // A correct base offset starts with zeros.
-    const skipped = header.baseOffset === this.#end ? 7 : 0;
+    const skipped = header.baseOffset === this.#end ? baseOffsetHighBytes : 0;
     if (hasBlankSector(bytes.subarray(skipped), from + skipped)) return;
     // If the CRC matches, the batch is complete and its length is corrupt.
-    if (isShort && header.magic === 2 && crc32c(bytes.subarray(crcEnd, sizeInBytes)) !== header.crc) return;
+    if (isShort && header.magic === currentMagic && crc32c(bytes.subarray(crcEnd, sizeInBytes)) !== header.crc) return;
     if (intact === undefined) return removeSyncedEpoch(context.world.disk, directory.path);
     // With this recovery point, later startups find the corruption even without `.synced-epoch`.
     const { start, localStart, highWatermark } = offsets;

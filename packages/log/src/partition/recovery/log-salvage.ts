@@ -18,6 +18,7 @@ import {
   type BatchHeader,
 } from '@tidelog/protocol';
 import { readMarker } from '../../core/admission.ts';
+import { currentMagic, headerField } from '../../core/batch-layout.ts';
 import { emptyBatches, type LostRange } from '../../core/loss.ts';
 import { markerKindOf } from '../../core/markers.ts';
 import { deletedDirectoryName, offsetName, strayDirectoryName, suffixes } from '../../core/segment-names.ts';
@@ -26,7 +27,6 @@ import { LogOfflineError } from '../../shared/log-offline-error.ts';
 import type { LogState } from '../log-state.ts';
 
 const sliceBytes = 1024 * 1024;
-const magicPosition = 16;
 /** The subdirectory of a log that has the files of a committed salvage. */
 export const salvagedName = 'salvaged';
 
@@ -259,7 +259,8 @@ export class LogSalvage {
     extend(this.losses, this.#next, end);
     for (const { producerId, producerEpoch, baseOffset, maxTimestamp } of this.#open.values().take(end - this.#next)) {
       const marker = { producerId, producerEpoch, coordinatorEpoch: 0, committed: false, timestamp: maxTimestamp };
-      const position = { baseOffset: this.#next++, partitionLeaderEpoch: this.#epoch };
+      const position = { baseOffset: this.#next, partitionLeaderEpoch: this.#epoch };
+      this.#next++;
       yield [base, Chunks.of(buildEndTxnMarker({ ...marker, ...position }))];
       this.abortedTransactions.push({ producerId, firstOffset: baseOffset });
       this.#open.delete(producerId);
@@ -325,13 +326,17 @@ async function* joined(outputs: AsyncIterable<Output>): AsyncGenerator<Output> {
 
 /** Appends a range, or joins it to the last one. */
 function extend(ranges: LostRange[], from: number, to: number): void {
-  if (from < to) ranges.push({ from: ranges.at(-1)?.to === from ? must(ranges.pop()).from : from, to });
+  if (from >= to) return;
+  const last = ranges.at(-1);
+  if (last?.to === from) ranges[ranges.length - 1] = { from: last.from, to };
+  else ranges.push({ from, to });
 }
 
 type Predecessor = Pick<BatchHeader, 'nextOffset' | 'partitionLeaderEpoch'>;
 
 function canFollow(previous: Predecessor, header: BatchHeader | undefined): boolean {
-  if (header?.magic !== 2 || header.sizeInBytes < batchHeaderLength || header.lastOffsetDelta < 0) return false;
+  if (header?.magic !== currentMagic || header.sizeInBytes < batchHeaderLength || header.lastOffsetDelta < 0)
+    return false;
   return header.baseOffset >= previous.nextOffset && header.partitionLeaderEpoch >= previous.partitionLeaderEpoch;
 }
 
@@ -373,8 +378,8 @@ export async function* intactBatches(
       previous = header;
       position += header.sizeInBytes;
     } else {
-      const magic = bytes.indexOf(2, magicPosition + 1);
-      position += (magic < 0 ? bytes.length : magic) - magicPosition;
+      const magic = bytes.indexOf(currentMagic, headerField.magic + 1);
+      position += (magic < 0 ? bytes.length : magic) - headerField.magic;
     }
     if (scheduler.mustYield) await scheduler.yield();
   }

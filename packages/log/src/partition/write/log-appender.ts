@@ -348,7 +348,10 @@ export class LogAppender {
         continue;
       }
       const transaction = producers.onMarker(header, marker, batch.firstOffset);
-      if (transaction !== undefined) (ended ??= []).push(transaction);
+      if (transaction !== undefined) {
+        ended ??= [];
+        ended.push(transaction);
+      }
     }
     const firstOffset = batches[0]?.firstOffset ?? 0;
     const first = batches[0]?.header;

@@ -8,6 +8,9 @@ import { originalKey, parseKey, partitionId, type CheckpointName } from '../../f
 import type { Stamp } from '../../format/stamp.ts';
 import { stampOfTail } from './entries.ts';
 
+/** The time between two checkpoints counts as downtime once it exceeds both limits. */
+const downtimeAfter = { intervals: 12, ms: 60_000 };
+
 /**
  * Returns the checkpoints that are at least `historyMs` old. The last one is the horizon. Only the time in which the
  * cluster was writing checkpoints counts, so that neither downtime nor a clock jump expires the history.
@@ -17,7 +20,7 @@ export function checkpointsUpToHorizon(
   historyMs: Millis,
   intervalMs: Millis,
 ): CheckpointName[] {
-  const maxStepMs = Math.max(12 * intervalMs, 60_000);
+  const maxStepMs = Math.max(downtimeAfter.intervals * intervalMs, downtimeAfter.ms);
   let ageMs = 0;
   const horizon = all.findLastIndex(({ time }, index) => {
     ageMs += Math.min(maxStepMs, Math.max(0, (all[index + 1]?.time ?? time) - time));
@@ -40,7 +43,9 @@ export class Garbage {
 
   /** Returns false if the key was already kept. */
   keep(key: string): boolean {
-    return this.#keptKeys.size < this.#keptKeys.add(key).size;
+    const isNew = !this.#keptKeys.has(key);
+    this.#keptKeys.add(key);
+    return isNew;
   }
 
   /** Keeps the tails of an entry. With `mayGrow`, it also keeps those that its last run can still be extended over. */
@@ -49,7 +54,8 @@ export class Garbage {
       const { writer, counter: first } = stampOfTail(run.firstKey);
       const last = mayGrow && isComplete && run === runs.at(-1) ? Infinity : stampOfTail(run.lastKey).counter;
       const ranges = this.#keptTails.get(writer) ?? new Map<number, number>();
-      this.#keptTails.set(writer, ranges.set(first, Math.max(last, ranges.get(first) ?? 0)));
+      ranges.set(first, Math.max(last, ranges.get(first) ?? 0));
+      this.#keptTails.set(writer, ranges);
     }
   }
 

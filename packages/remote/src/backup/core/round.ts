@@ -10,13 +10,15 @@ export const RoundStep = { JOIN: 0, HOLD: 1, OFFSETS: 2, RECORDS: 3, REPORT: 4, 
 /** How long the controller waits for the brokers in each step before the report. */
 export const stepTimeoutMs: Millis = 2000;
 export const maxHoldMs: Millis = 1000;
+const longHoldMs: Millis = 3 * stepTimeoutMs;
+const failuresPerLongHold = 6;
 
 /**
  * Returns the time limit of a hold. A slow broker makes every short hold expire, so an occasional long one keeps the
  * backup checkpoint advancing.
  */
 export function holdLimitMs(failedHolds: number): Millis {
-  return failedHolds > 0 && failedHolds % 6 === 0 ? 3 * stepTimeoutMs : maxHoldMs;
+  return failedHolds > 0 && failedHolds % failuresPerLongHold === 0 ? longHoldMs : maxHoldMs;
 }
 
 /** Returns how long the controller waits for the reports. A broker starts no further tail after half of that time. */
