@@ -40,6 +40,15 @@ test.each<[string, (segments: Segments) => unknown, number[]]>([
   expect(baseOffsets(before)).toEqual([10, 20, 30]);
 });
 
+test('removeOldest returns only the removed segments, whose files are then deleted', () => {
+  expect(baseOffsets(loaded().removeOldest(2))).toEqual([10, 20]);
+});
+
+test('a run with one replaced segment is no longer in the list', () => {
+  const segments = loaded();
+  expect(segments.containsRun([segments.first, segment(20)])).toBe(false);
+});
+
 test('removeAfter returns the removed segments', () => {
   const segments = loaded();
   expect(baseOffsets(segments.removeAfter(segments.first))).toEqual([20, 30]);

@@ -52,12 +52,16 @@ test.each<[Loss['kind'], keyof typeof copies, Partial<LossPlan>]>([
   expect(planLoss([{ kind, ...range }], copies[available])).toMatchObject({ ...intact, ...expected });
 });
 
-test.each(['no other copy', 'another replica', 'an older backup'] as const)(
+test.each(['no other copy', 'another replica', 'an older backup', 'a complete backup'] as const)(
   'an intact log with %s has no action',
   (name) => {
     expect(planLoss([], copies[name])).toEqual(intact);
   },
 );
+
+test('an intact log does not lead without a required start', () => {
+  expect(planLoss([], copies['a required start in an older backup']).election).toBe('stop');
+});
 
 test('several losses get the more cautious action in any order', () => {
   const losses: Loss[] = [

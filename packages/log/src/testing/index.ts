@@ -1,2 +1,3 @@
-export { TestWorld } from './test-world.ts';
+export { atEachStep, TestWorld } from './test-world.ts';
+export { LogFixture } from './log-fixture.ts';
 export { addHole } from './holes.ts';

@@ -72,6 +72,26 @@ export class TestWorld implements World {
     return complete !== undefined;
   }
 
+  /**
+   * Runs `task`, and fails its disk operations from the index `step` on, so that the files stay as a crash at that
+   * point would leave them. Reads do not count. Returns false if there is no such step.
+   */
+  async interrupt(step: number, task: () => Promise<unknown>): Promise<boolean> {
+    let started = 0;
+    this.disk.fault = (operation) => {
+      if (operation !== 'read') started++;
+      return started > step ? 'EIO' : undefined;
+    };
+    try {
+      await this.run(task());
+    } catch (error) {
+      if (started <= step) throw error;
+    }
+    await this.settle();
+    this.disk.fault = undefined;
+    return started > step;
+  }
+
   /** Ends the current event loop iteration: runs its deferred callbacks and the timers that are due. */
   turn(): void {
     const callbacks = this.#turn;
@@ -124,7 +144,7 @@ export class TestWorld implements World {
   }
 }
 
-/** Repeats a scenario for each step of `TestWorld.interleave`. The scenario returns the result of that call. */
+/** Repeats a scenario for each step of `TestWorld.interleave` or `interrupt`. The scenario returns their result. */
 export async function atEachStep(scenario: (step: number) => Promise<boolean>): Promise<void> {
   let step = 0;
   try {

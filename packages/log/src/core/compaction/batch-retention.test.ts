@@ -1,5 +1,6 @@
 import { BatchHeader, buildBatch, type BatchInput } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { expiryClockAt } from '../expiry-clock.ts';
 import { defaultLogConfig } from '../log-config.ts';
 import { Producers } from '../producers/producers.ts';
 import {
@@ -8,6 +9,7 @@ import {
   hasPassedHorizon,
   lastBatchKeptFrom,
   lastRecordsOfProducers,
+  timeForHorizon,
 } from './batch-retention.ts';
 
 const headerOf = (batch: Buffer): BatchHeader => new BatchHeader(batch, 0);
@@ -94,4 +96,10 @@ test('a leader epoch that spans segments starts once', () => {
 test('only max.compaction.lag.ms removes the last committed record', () => {
   expect(lastBatchKeptFrom({ ...defaultLogConfig, maxCompactionLagMs: Infinity }, 10)).toBe(9);
   expect(lastBatchKeptFrom({ ...defaultLogConfig, maxCompactionLagMs: 1000 }, 10)).toBe(Infinity);
+});
+
+test('a clock jump does not expire the tombstones whose horizon was set before it', () => {
+  const clock = expiryClockAt(10_000, { from: 2000, to: 9000 });
+  const retentionMs = 5000;
+  expect([1000, 9500].map((setAt) => timeForHorizon(setAt + retentionMs, clock, retentionMs))).toEqual([3000, 10_000]);
 });

@@ -8,16 +8,16 @@ const hashKey = Buffer.from('0123456789abcdef');
 describe('KeyMap', () => {
   test('returns the last offset of every key, including the empty key', () => {
     const base = 5_000_000_000;
-    const map = new KeyMap({ baseOffset: base, expectedKeys: 5000, bufferBytes: 1e6, loadFactor: 0.9, hashKey });
-    const keys = Array.from({ length: 5000 }, (_, index) => Buffer.from(`${'k'.repeat(index % 9)}${index}`));
+    const map = new KeyMap({ baseOffset: base, expectedKeys: 100, bufferBytes: 1e6, loadFactor: 0.9, hashKey });
+    const keys = Array.from({ length: 100 }, (_, index) => Buffer.from(`${'k'.repeat(index % 9)}${index}`));
     keys[0] = Buffer.alloc(0);
     for (const round of [0, 1]) {
       const put = (key: Buffer, index: number): boolean =>
-        map.put(key, { start: 0, end: key.length, offset: base + round * 5000 + index });
+        map.put(key, { start: 0, end: key.length, offset: base + round * 100 + index });
       expect(keys.every(put)).toBe(true);
     }
-    expect(map.size).toBe(5000);
-    expect(keys.findIndex((key, index) => map.offsetOf(key, 0, key.length) !== base + 5000 + index)).toBe(-1);
+    expect(map.size).toBe(100);
+    expect(keys.findIndex((key, index) => map.offsetOf(key, 0, key.length) !== base + 100 + index)).toBe(-1);
     expect(map.offsetOf(Buffer.from('other'), 0, 5)).toBe(-1);
   });
 

@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { offsetName } from '../../core/segment-names.ts';
 import { LogFixture } from '../../testing/log-fixture.ts';
+import { atEachStep } from '../../testing/test-world.ts';
 
 const pathOf = (name: string): string => `/data/t-0/${name.replace(/^\d+/, (base) => offsetName(Number(base)))}`;
 
@@ -15,6 +16,16 @@ function edit({ world: { disk } }: LogFixture, change: string): void {
   const path = pathOf(change.slice(1));
   if (change.startsWith('+')) return disk.replaceFile(path, Buffer.alloc(0));
   for (const name of disk.list('/data/t-0')) if (pathOf(name).startsWith(path)) disk.remove(pathOf(name));
+}
+
+async function editedLog(edits: string): Promise<LogFixture> {
+  const fixture = await LogFixture.open({ config: { segmentBytes: 160, retentionMs: -1 } });
+  const { world } = fixture;
+  for (let count = 0; count < 8; count++) await fixture.put(fixture.log(), ['v']);
+  await world.run(fixture.log().flush());
+  await world.run(fixture.store.checkpoint());
+  for (const change of edits.match(/\S+/g) ?? []) edit(fixture, change);
+  return fixture;
 }
 
 test.for([
@@ -56,12 +67,8 @@ test.for([
     files: '0 4 6 local-start.0',
   },
 ])('a log after $after', async ({ edits, isFull = false, ...expected }) => {
-  const fixture = await LogFixture.open({ config: { segmentBytes: 160, retentionMs: -1 } });
+  const fixture = await editedLog(edits);
   const { world } = fixture;
-  for (let count = 0; count < 8; count++) await fixture.put(fixture.log(), ['v']);
-  await world.run(fixture.log().flush());
-  await world.run(fixture.store.checkpoint());
-  for (const change of edits.match(/\S+/g) ?? []) edit(fixture, change);
   if (isFull) world.disk.fault = (_, path) => (path.includes('lost-segment') ? 'ENOSPC' : undefined);
 
   const { logStartOffset, logEndOffset, losses, offline } = await fixture.kill();
@@ -74,3 +81,15 @@ test.for([
   const log = offline === undefined ? [`${logStartOffset}-${logEndOffset}`, ...lost].join(' ') : 'offline';
   expect({ after: expected.after, log, files: files.join(' ') }).toEqual(expected);
 });
+
+test.for([
+  { lost: 'the first segment', edits: '-0. -local-start', hole: { from: 0, to: 2 } },
+  { lost: 'all segments', edits: '-0. -2. -4. -6.', hole: { from: 0, to: 8 } },
+])('a crash at any step of the startup does not hide the loss of $lost', ({ edits, hole }) =>
+  atEachStep(async (step) => {
+    const fixture = await editedLog(edits);
+    const isInterrupted = await fixture.world.interrupt(step, () => fixture.kill());
+    expect((await fixture.kill()).losses.range('hole')).toEqual(hole);
+    return isInterrupted;
+  }),
+);

@@ -2,6 +2,7 @@
 import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { batch, LogFixture } from '../../testing/log-fixture.ts';
+import { atEachStep } from '../../testing/test-world.ts';
 
 /** Writes the offsets 0 to 13 to four segments, with a transaction from offset 0 on. The recovery point stays 0. */
 async function fill(remoteStorageEnable = true): Promise<LogFixture> {
@@ -28,22 +29,16 @@ function strayOffsets({ world: { disk } }: LogFixture): number[] {
     .sort((a, b) => a - b);
 }
 
-test('the indexes of a missing segment prove its loss, however often the recovery is interrupted', async () => {
-  for (let allowed = 0, isDone = false; !isDone; allowed++) {
+test('the indexes of a missing segment prove its loss, however often the recovery is interrupted', () =>
+  atEachStep(async (step) => {
     const fixture = await fill();
-    const { disk } = fixture.world;
     lose(fixture, 4, '.log');
-    let changes = 0;
-    disk.fault = (operation) =>
-      (operation === 'name' || operation === 'write') && ++changes > allowed ? 'EIO' : undefined;
-    await fixture.kill().catch(() => undefined);
-    isDone = changes <= allowed;
-    disk.fault = undefined;
+    const isInterrupted = await fixture.world.interrupt(step, () => fixture.kill());
     const log = await fixture.kill();
     expect([log.logEndOffset, log.losses.range('hole'), strayOffsets(fixture)]).toEqual([14, { from: 4, to: 8 }, []]);
     expect(log.producers.oldestOpen?.producerId).toBe(7);
-  }
-});
+    return isInterrupted;
+  }));
 
 test.for([0, 4])('a log without tiering finds the loss of segment %i until retention passes it', async (from) => {
   const fixture = await fill(false);
