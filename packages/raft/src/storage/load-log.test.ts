@@ -1,9 +1,11 @@
 import { metadataTopicId, must, silentLogger, zeroUuid } from '@tidelog/base';
 import { pause } from '@tidelog/base/testing';
 import { defaultLogConfig, LogStore, type PartitionLog } from '@tidelog/log';
+import { TestWorld } from '@tidelog/log/testing';
 import { expect, test } from 'vitest';
 import { VoterSet } from '../core/voter-set.ts';
 import { memoryWorld } from '../testing/node-fixture.ts';
+import { openStoredLog } from '../testing/stored-log.ts';
 import { encodeBatch } from './batch-codec.ts';
 import { loadLog } from './load-log.ts';
 import { SnapshotStore } from './snapshot-store.ts';
@@ -115,3 +117,34 @@ function append(log: PartitionLog, offset: number, epoch: number): void {
   const batch = encodeBatch({ baseOffset: offset, lastOffset: offset, epoch, controls: [], payload }, 0);
   log.append(batch, { origin: 'raft', leaderEpoch: epoch, wallNow: 0 });
 }
+
+test.each([
+  { epochs: [1, 2], startOffset: 3, endOffset: 3 },
+  { epochs: [1, 1, 1, 1], startOffset: 3, endOffset: 3 },
+  { epochs: [0, 0, 0, 0], startOffset: 3, endOffset: 3 },
+  { epochs: [1, 2, 2, 3], startOffset: 0, endOffset: 4 },
+])('a crash after fetching a snapshot discards only a log that lacks its records: %j', async ({ epochs, ...range }) => {
+  const world = new TestWorld();
+  const log = await openStoredLog(world);
+  for (const [offset, epoch] of epochs.entries()) append(log, offset, epoch);
+  await world.run(log.flush());
+  const snapshots = new SnapshotStore(world, log.path);
+  for (const id of [
+    { offset: 1, epoch: 1 },
+    { offset: 3, epoch: 2 },
+  ])
+    await snapshots.create({ id, lastContainedLogTimestamp: 0, kraftVersion: 0, voters: VoterSet.none, records: [] });
+  const { initial } = await world.run(loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 }));
+  expect(initial).toMatchObject({ ...range, committedOffset: 3 });
+  expect(initial.snapshots.filter(({ offset }) => offset < range.startOffset)).toEqual([]);
+});
+
+test('a log whose first records are in no snapshot is rejected', async () => {
+  const world = new TestWorld();
+  const log = await openStoredLog(world);
+  await world.run(log.truncateFullyAndStartAt(3));
+  const snapshots = new SnapshotStore(world, log.path);
+  await expect(loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 0 })).rejects.toThrow(
+    'corrupt-metadata',
+  );
+});

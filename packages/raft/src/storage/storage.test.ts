@@ -46,6 +46,9 @@ test('quorum-state round-trips through the JSON format of Kafka in versions 0 an
 test.each([
   ['', 'is not valid JSON'],
   ['[]', 'data_version'],
+  ['null', 'quorum-state'],
+  ['{"votedId":-2,"data_version":1}', 'votedId'],
+  ['{"votedId":1.5,"data_version":1}', 'votedId'],
   ['{"leaderEpoch":1,"data_version":9}', 'unknown format version 9'],
   ['{"leaderEpoch":"x","data_version":1}', 'leaderEpoch'],
   ['{"votedId":1,"votedDirectoryId":"?","data_version":1}', 'votedDirectoryId'],
@@ -120,4 +123,32 @@ test('an offset that is committed during a write of committed-offset is written 
   file.write(2);
   await file.settled();
   expect(file.read()).toBe(2);
+});
+
+test.each([{ voted: { id: 0, directoryId: zeroUuid } }, { isAuthoritative: true }, { isFresh: true }] as const)(
+  'quorum-state keeps %j across a power failure',
+  async (changes) => {
+    const { disk, random } = emptyDisk();
+    const state = { leaderId: -1, leaderEpoch: 7, voted: undefined, isAuthoritative: false, ...changes };
+    await new QuorumStateFile(disk, directory, 1).write(state, { kraftVersion: 0, voterIds: [0, 1] });
+    disk.crash(random);
+    const file = new QuorumStateFile(disk, directory, 1);
+    expect([file.read(), file.durableEpoch]).toEqual([state, 7]);
+  },
+);
+
+test('an unreadable quorum-state file does not count as a missing vote', () => {
+  const { disk } = emptyDisk();
+  disk.fault = () => 'EIO';
+  expect(() => new QuorumStateFile(disk, directory, 1).read()).toThrow('EIO');
+});
+
+test('a missing or torn committed-offset file proves no commit', async () => {
+  const { disk } = emptyDisk();
+  const file = new CommittedOffsetFile(disk, directory);
+  expect(file.read()).toBe(0);
+  disk.fault = (operation) => (operation === 'write' ? 'ENOSPC' : undefined);
+  file.write(1_000_000_000);
+  await file.settled();
+  expect(file.read()).toBe(0);
 });
