@@ -1,7 +1,9 @@
 import { createNodeWorld, MemoryDisk, SeededRandom, type World } from '@tidelog/base';
+import { atEachStep, TestWorld } from '@tidelog/log/testing';
+import { inspectMetadataLog } from '@tidelog/raft';
 import { expect, test } from 'vitest';
 import { nodeConfigOf, type NodeConfig } from '../config/node-config.ts';
-import { formatNode, type InitialVoters } from './initial-voters.ts';
+import { formatNode, isOnlyController, isSoleStaticVoter, type InitialVoters } from './initial-voters.ts';
 import { readIdentity } from './storage.ts';
 
 const checkpoint = '/meta/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
@@ -74,4 +76,29 @@ test.each([
   });
   await expect(formatting).rejects.toThrow(message);
   expect(on.disk.stat('/meta/meta.properties')).toBeUndefined();
+});
+
+test('a controller is a voter even if a power failure has interrupted its first formatting', () =>
+  atEachStep(async (step) => {
+    const on = new TestWorld();
+    const format = () =>
+      formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: { kind: 'standalone' } });
+    const isInterrupted = await on.interrupt(step, format);
+    on.disk.crash(on.random);
+    await format();
+    expect(inspectMetadataLog(on, '/meta/__cluster_metadata-0').voters).toMatchObject([
+      { id: 1, directoryId: readIdentity(on.disk, '/meta')?.directoryId },
+    ]);
+    return isInterrupted;
+  }));
+
+test.each([
+  ['bootstrap.servers', 'localhost:9093', true],
+  ['bootstrap.servers', 'localhost:9093,localhost:9094', false],
+  ['bootstrap.servers', 'two:9093', false],
+  ['voters', '1@one:9093', true],
+  ['voters', '1@one:9093,2@two:9093', false],
+])('a controller with the %s %s may start a new cluster by itself: %s', (key, value, mayStart) => {
+  const node = config({ [`controller.quorum.${key}`]: value });
+  expect(isOnlyController(node) || isSoleStaticVoter(node)).toBe(mayStart);
 });

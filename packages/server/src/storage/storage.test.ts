@@ -1,6 +1,6 @@
 import { MemoryDisk, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { formatStorage, openStorage, readIdentity } from './storage.ts';
+import { formatStorage, isUnformatted, openStorage, readIdentity, StorageError } from './storage.ts';
 
 const random = new SeededRandom(1);
 
@@ -46,4 +46,30 @@ test('two directories with the same directory.id are rejected', () => {
   const options = { disk, random, logDirs: ['/a', '/copy'], nodeId: 3 };
   expect(() => formatStorage(options)).toThrow('/a and /copy have the same directory.id');
   expect(() => openStorage(options)).toThrow('/a and /copy have the same directory.id');
+});
+
+test('an unreadable directory is reported, and never counts as empty', () => {
+  const disk = new MemoryDisk();
+  const options = { disk, random, logDirs: ['/a', '/b'], nodeId: 3 };
+  expect(isUnformatted(options)).toBe(true);
+  formatStorage({ ...options, logDirs: ['/a'] });
+  expect(isUnformatted(options)).toBe(false);
+  disk.fault = (operation) => (operation === 'read' ? 'EIO' : undefined);
+  expect(isUnformatted(options)).toBe(false);
+  expect(formatStorage(options)).toMatchObject({ identities: [{ path: '/b' }], failed: [{ path: '/a' }] });
+});
+
+test.each([
+  ['version=1', 'version=2'],
+  ['node.id=3', 'node.id=4'],
+  ['node.id', 'other'],
+  ['cluster.id', 'other'],
+  ['directory.id', 'other'],
+])('a directory whose %s has become %s is not opened', (from, to) => {
+  const disk = new MemoryDisk();
+  const options = { disk, random, logDirs: ['/a'], nodeId: 3 };
+  formatStorage(options);
+  const text = disk.readFile('/a/meta.properties').toString().replaceAll(' ', '');
+  disk.replaceFile('/a/meta.properties', Buffer.from(text.replace(from, to)));
+  expect(() => openStorage(options)).toThrow(StorageError);
 });

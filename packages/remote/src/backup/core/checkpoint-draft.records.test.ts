@@ -59,7 +59,7 @@ function entriesOf(changes: Partial<CheckpointEntry> = {}, id = topicId): Map<st
   const entry = {
     ...entryAt({ topicId: id, partition: 1 }, initialRemotePointer),
     endOffset: 10,
-    lastEpoch: 0,
+    lastEpoch: 2,
     leaderEpoch: 0,
     isComplete: true,
   };
@@ -108,6 +108,20 @@ test.for<readonly [string, Given, 'consistent' | 'partial', number?]>([
     'the entry is of another incarnation',
     { reported: entriesOf({ endOffset: 12, pointer: { ...initialRemotePointer, incarnation: 9 } }) },
     'partial',
+  ],
+  [
+    'the backup was discarded',
+    {
+      reported: longer,
+      latest: imageWith(published, {
+        type: 'remotePointer',
+        topicId,
+        partitionId: 0,
+        ...initialRemotePointer,
+        incarnation: 9,
+      }),
+    },
+    'consistent',
   ],
   ['the topic was deleted', { reported: longer, latest: emptyMetadataImage }, 'consistent'],
   ['an incomplete entry is shorter', { reported: shorter }, 'partial', 8],
