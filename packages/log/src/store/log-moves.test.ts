@@ -406,3 +406,10 @@ test('a request that fails to create its directory does not cancel a later move'
   await moving.finish();
   expect(moving.log.path).toBe('/c/t-0');
 });
+
+test("the copy gets the log's name only once the source has durably lost it", async () => {
+  const moving = await Moving.open();
+  await moveUntilRename(moving, '/b/t-0');
+  moving.disk.crash(moving.fixture.world.random);
+  expect(moving.names('/a')).toEqual(['t-0-moved']);
+});
