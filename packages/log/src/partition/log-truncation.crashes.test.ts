@@ -48,7 +48,7 @@ describe('a crash at any step', () => {
   test('of a restart at the remote end keeps the remote records in the log', () =>
     atEachStep(async (step) => {
       const fixture = await filled();
-      const remote = { startOffset: 0, endOffset: 10, lastEpoch: 0, sizeInBytes: 1000, incarnation: 1 };
+      const remote = { manifest: 'm', startOffset: 0, endOffset: 10, lastEpoch: 0, sizeInBytes: 1000, incarnation: 1 };
       const restart = () => fixture.log().tier.restartAtRemoteEnd({ remote, epochs: [], producers: [] });
       const isInterrupted = await fixture.world.interrupt(step, restart);
       expect((await fixture.kill()).logStartOffset).toBe(0);
