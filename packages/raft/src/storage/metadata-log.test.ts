@@ -4,7 +4,7 @@ import { batchAt } from '../testing/scripted-member.ts';
 import { openStoredLog } from '../testing/stored-log.ts';
 import { MetadataLog } from './metadata-log.ts';
 
-/** Returns a log with the synced offsets 0 and 1. `reports` waits for the disk, and returns what the log has reported. */
+/** Returns a log with the synced offsets 0 and 1. `reports` waits for the disk, and returns the new events. */
 async function opened() {
   const world = new TestWorld();
   const stored = await openStoredLog(world);

@@ -1,4 +1,4 @@
-/** A controller without brokers that owns generation 1 of a bucket in memory, and builders for that bucket's content. */
+/** A controller without brokers that owns generation 1 of a bucket in memory, and builders for its content. */
 import { noMetrics, silentLogger, zeroUuid, type Millis } from '@tidelog/base';
 import { testSettings } from '@tidelog/config/testing';
 import { TestWorld } from '@tidelog/log/testing';
