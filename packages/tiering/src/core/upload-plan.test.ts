@@ -81,7 +81,7 @@ test.for<readonly [string, { log?: object; remote?: object; earlier?: object }, 
   ['would shorten the remote log', { log: compacted, earlier: hasGap, remote: { endOffset: 31 } }, undefined],
   ['must not be copied', { log: { ...compacted, mayCopy: false }, earlier: hasGap }, undefined],
   ['has nothing to upload', { log: { ...logWith([]), ...compacted }, remote: initialRemotePointer }, undefined],
-  ['has no object to trim', { log: logWith([]), remote: { startOffset: 10, sizeInBytes: 0 } }, undefined],
+  ['was emptied before its upload', { log: logWith([]), remote: { startOffset: 10, sizeInBytes: 0 } }, 'trim  from 10'],
 ])('the next upload of a log that %s', ([, { log, remote, earlier }, expected]) => {
   const plan = planUpload(
     { ...pointer, ...remote },

@@ -111,9 +111,13 @@ function compactionBelow({ compaction }: UploadableLog<UploadableSegment>, endOf
   return { ...compaction, cleanPoint: Math.min(compaction.cleanPoint, endOffset) };
 }
 
+/**
+ * An empty remote log is trimmed too. An abandoned upload may have left objects with the deleted records, and those
+ * become garbage only when a later manifest is committed.
+ */
 function planTrim(pointer: RemotePointer, history: UploadHistory): UploadPlan<never> | undefined {
-  const { sizeInBytes, startOffset } = pointer;
-  if (sizeInBytes === 0 || startOffset <= history.trimmedTo) return undefined;
+  const { startOffset } = pointer;
+  if (startOffset <= history.trimmedTo) return undefined;
   return { kind: 'trim', segments: [], startOffset, compaction: pointer };
 }
 
