@@ -297,3 +297,28 @@ test.each(['changed', 'older'])('a log start offset checkpoint that is %s is rep
   expect((await start(scenario)).logStartOffset).toBe(0);
   expect(fixture.warnings[0]).toMatch(/log-start-offset-checkpoint .* restored from the metadata/);
 });
+
+test('the stale summary of a compacted segment with an unchanged size is not mistaken for a hole', async () => {
+  const fixture = await LogFixture.open({ config: { cleanupPolicy: ['compact'], minCleanableDirtyRatio: 0 } });
+  const { world } = fixture;
+  const overwriteKey = async (): Promise<void> => {
+    const log = fixture.log();
+    const records = [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: world.clock.wall() }];
+    fixture.append(log, Chunks.of(buildBatch({ records })));
+    await world.advance(10);
+    log.roll();
+    await world.run(log.flush());
+    log.updateHighWatermark(log.logEndOffset);
+    await world.run(fixture.store.cleaner.cleanFilthiest());
+  };
+  const summary = `${directory}/${'0'.repeat(20)}.summary`;
+  await overwriteKey();
+  await overwriteKey();
+  const stale = Buffer.from(world.disk.readFile(summary));
+  await overwriteKey();
+  await world.run(fixture.store.close({ brokerEpoch: 7 }));
+  world.disk.replaceFile(summary, stale);
+  await fixture.openStore();
+  expect(fixture.log().losses.has('hole')).toBe(false);
+  expect((await readBack(fixture, fixture.log())).entries).toMatchObject([{ offset: 2 }]);
+});

@@ -1,7 +1,7 @@
 /**
  * Verifies a log's derived files at startup and rebuilds those that are missing, truncated, stale or corrupt.
  *
- *   .summary                  its own CRC, and the size of the .log file
+ *   .summary                  its own CRC, the size of the .log file, and the batches if it implies a hole
  *   .txnindex                 the size and CRC in the summary
  *   .index, .timeindex        the size in the summary; IndexFile verifies the CRC when it reads the file
  *   leader-epoch-checkpoint   the epochs in the summaries
@@ -27,7 +27,13 @@ import { readProducers, replayProducer, type ProducersAt } from '../producer-fil
 export async function restoreIndexes(state: LogState, segments: readonly Segment[], unsynced?: Segment): Promise<void> {
   let known: ProducersAt | undefined;
   for (const segment of segments) {
-    const problem = loadIndexes(state, segment);
+    let problem = loadIndexes(state, segment);
+    const next = state.segments.all[state.segments.floorIndex(segment.baseOffset) + 1];
+    const impliesHole = problem === undefined && next !== undefined && segment.indexes.nextOffset < next.baseOffset;
+    // A compacted segment can have the size of the one that it replaced, so only the batches can prove a hole.
+    if (impliesHole && (await readNextOffset(segment)) === next.baseOffset) {
+      problem = `${segment.pathOf(suffixes.summary)} describes an earlier version of the segment`;
+    }
     if (problem === undefined) continue;
     const fields = { log: state.name, path: segment.path, bytes: segment.sizeInBytes };
     if (segment === unsynced) state.context.logger.info(fields, 'recovering the indexes of the last rolled segment');
@@ -37,6 +43,16 @@ export async function restoreIndexes(state: LogState, segments: readonly Segment
     segment.close();
     known = { producers, offset: segment.indexes.nextOffset };
   }
+}
+
+/** Returns the offset after the last batch that has a valid header. */
+async function readNextOffset(segment: Segment): Promise<number> {
+  let nextOffset = segment.baseOffset;
+  const onBatch = ({ header }: ScannedBatch): void => {
+    nextOffset = header.nextOffset;
+  };
+  await scanSegment(segment, { onBatch });
+  return nextOffset;
 }
 
 /** Returns the reason why the segment's index files cannot be used, or undefined after loading them. */
