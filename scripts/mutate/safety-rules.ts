@@ -467,7 +467,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages/operations/src',
     sources: ['cluster/core', 'configs/core', 'records/core/dead-letters.ts'],
   },
-  // Mostly integration tests and the simulator guard the following groups, so their scores are low.
+  // Mostly integration tests and the simulator guard the following groups.
   'queue-requests': {
     folder: 'packages/queues/src',
     sources: ['job-delivery.ts', 'queue-{handlers,log,manager,partition,request}.ts'],

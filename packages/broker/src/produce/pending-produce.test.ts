@@ -10,9 +10,7 @@ test('a request waits for its last partition, and a timeout fails only that one'
   const responses = [0, 1, 2].map((index) => pending.add(index));
   const [committed, failed] = responses.map((response) => pending.waiterOf(response));
   let errors: number[] = [];
-  void pending.wait(100).then(() => {
-    errors = responses.map(({ errorCode }) => errorCode);
-  });
+  void pending.wait(100).then(() => (errors = responses.map(({ errorCode }) => errorCode)));
   committed?.onAcknowledged(ErrorCode.NONE);
   failed?.onAcknowledged(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   failed?.withdraw();

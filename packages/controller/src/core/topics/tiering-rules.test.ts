@@ -20,7 +20,7 @@ function changeOf(current: Configs | undefined, next: Configs) {
 }
 
 /** `t` has three partitions. The bucket has the offsets from 10 to `endOffset` of the first one. */
-function setUp({ configs = tiered as Configs, endOffset = 40 } = {}) {
+function setUp({ configs = tiered, endOffset = 40 }: { configs?: Configs; endOffset?: number } = {}) {
   const cluster = new CoreHarness();
   cluster.bringUp([1]);
   cluster.apply([{ type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 }]);
