@@ -52,6 +52,7 @@ async function readNextOffset(segment: Segment): Promise<number> {
     nextOffset = header.nextOffset;
   };
   await scanSegment(segment, { onBatch });
+  segment.close();
   return nextOffset;
 }
 
