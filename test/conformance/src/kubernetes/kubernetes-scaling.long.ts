@@ -41,7 +41,7 @@ test('a cluster grows to five brokers in one step, and shrinks to three in two',
   expect(await replicaCounts(release)).toEqual({ 0: 15, 1: 15, 2: 15 });
   expect(await release.kubectl('get pvc -o name')).toMatch(/data-tidelog-3.*data-tidelog-4/s);
   // The command fails while a registered broker is down.
-  await poll(() => release.tidelog('doctor || true')).toMatch(/unregister --id 3.*--broker 3 --delete-config/s);
+  await poll(() => release.tidelog('doctor || true')).toMatch(/unregister --id 3.*cancel --drain 3/s);
 
   await release.follow('Cleaning up removed brokers');
   await poll(() => release.tidelog('doctor')).not.toContain('unregister');
