@@ -147,8 +147,8 @@ const differences = `## Deliberate differences
 - **An idle producer survives [compaction](../design/storage.md#sequence-gaps-after-compaction).**
   On a new replica, Kafka rejects its next batch with \`OUT_OF_ORDER_SEQUENCE_NUMBER\`.
 - **A retry of a stored batch is acknowledged as a duplicate**, even if it exceeds the current size or timestamp limits.
-- **Segments roll before \`segment.bytes\`** on a [small disk](../develop/topics.md#retention-and-compaction),
-  so that retention can free it.
+- **Segments roll before \`segment.bytes\`** on a
+  [small disk](../operate/deployment-reference.md#segments-and-retention), so that retention can free it.
 - **One slow record does not block a share group's partition**, because only locked records count against
   \`share.partition.max.record.locks\`. See [Share groups](../design/share-groups.md).
 - **Group IDs, transactional IDs and other names** have [length limits](../operate/configuration.md#name-lengths),
@@ -186,8 +186,8 @@ The registry also differs from Confluent's in these ways:
 - **An import validates each schema**, but tolerates invalid Avro default values and namespaces, which older
   registries accepted. Clients can use such an imported schema, but cannot register it as a new version.
 - **An import cannot give a hard-deleted ID to another schema.** Old records may still carry that ID.
-  \`DELETE /schemas/deleted\`, which [frees the capacity](../develop/schema-registry.md#freeing-capacity) of such IDs,
-  exists only in Tidelog.
+  \`DELETE /schemas/deleted\`, which
+  [frees the capacity](../develop/schema-registry-reference.md#freeing-capacity) of such IDs, exists only in Tidelog.
 - **A schema cannot be deleted permanently while a soft-deleted schema refers to it**, because the soft-deleted
   schema can still be read by its ID.
 - **Subjects use the ACLs of topics**, and sizes have [limits](../design/schema-registry.md#limits).`;
