@@ -90,7 +90,7 @@ export class MemoryReplicas implements LocalReplicas {
     world: this.world,
     logger: silentLogger,
     metrics: noMetrics,
-    replicas: this,
+    replicas: this as LocalReplicas,
     image: () => this.image,
   };
   image = emptyMetadataImage;
