@@ -19,7 +19,7 @@ const paths = Object.fromEntries(
 );
 /** Samples often use these names without declaring them. Without types, their calls would not be checked. */
 const globals = `
-  declare const { nullable, kafkajsRegistry, confluentRegistry }: typeof import('@tidelog/client');
+  declare const { string, nullable, kafkajsRegistry, confluentRegistry }: typeof import('@tidelog/client');
   declare const kafka: import('@tidelog/client').Kafka;
   declare const producer: import('@tidelog/client').Producer;
   declare const consumer: import('@tidelog/client').Consumer;

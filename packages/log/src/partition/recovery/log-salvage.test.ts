@@ -18,7 +18,7 @@ function batchOf([kind, producer]: string, baseOffset: number): Chunks {
 }
 
 /** Writes one batch for each word, with `|` between the segments. `!` corrupts a batch, and `?` loses its segment. */
-async function damaged(layout: string): Promise<LogFixture> {
+async function corrupt(layout: string): Promise<LogFixture> {
   const fixture = await LogFixture.open({ syncsPerDirectory: true });
   const { world } = fixture;
   const log = fixture.log();
@@ -70,13 +70,13 @@ test.for([
   ['replaces later batches if the markers do not fit', 't7 t8 v! v v', 't7 t8 a7 a8 v'],
   ['extends the log if the markers do not fit', 't7 t8 v!', 't7 t8 a7 a8'],
 ] as const)('a salvage %s', async ([, layout, expected]) => {
-  const fixture = await damaged(layout);
+  const fixture = await corrupt(layout);
   await fixture.world.run(fixture.store.salvage(fixture.log()));
   expect([await contentOf(fixture), fixture.log().losses.list()]).toEqual([expected, []]);
 });
 
 test('an inspection reports what a salvage would keep, lose and abort', async () => {
-  const fixture = await damaged('v t7 v! | v? | v v');
+  const fixture = await corrupt('v t7 v! | v? | v v');
   expect(await fixture.world.run(fixture.store.inspect(fixture.log()))).toMatchObject({
     intact: [
       { from: 0, to: 2 },
@@ -93,7 +93,7 @@ test.for([
   ['is longer than the log', 6, [], 'v v v v v v'],
   ['has lost an object', 4, [{ from: 0, to: 1 }], 'v -- v v'],
 ] as const)('a salvage with a backup that %s', async ([, endOffset, lostObjects, expected]) => {
-  const fixture = await damaged('v | v? v | v v');
+  const fixture = await corrupt('v | v? v | v v');
   const backup: LogBackup = {
     neededFrom: 0,
     endOffset,
@@ -107,9 +107,9 @@ test.for([
   expect(await contentOf(fixture)).toBe(expected);
 });
 
-test.for(['kill', 'crash'] as const)('a %s at any step leaves the damaged log or the salvaged one', (stop) =>
+test.for(['kill', 'crash'] as const)('a %s at any step leaves the corrupt log or the salvaged one', (stop) =>
   atEachStep(async (step) => {
-    const fixture = await damaged('v? | v! v');
+    const fixture = await corrupt('v? | v! v');
     const salvage = (): Promise<void> => fixture.store.salvage(fixture.log());
     const isInterrupted = await fixture.world.interrupt(step, salvage);
     const { losses } = await fixture[stop]();
