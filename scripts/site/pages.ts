@@ -24,6 +24,8 @@ export function pageOf(path: string): string | undefined {
   if (!sources.includes(path))
     return sources.includes(join(path, 'README.md')) ? pageOf(join(path, 'README.md')) : undefined;
   if (path === 'packages/cli/README.md') return 'cli-package.md';
+  // testing.md is the test kit's page.
+  if (path === 'TESTING.md') return 'testing-tidelog.md';
   return path
     .replace(/^packages\//, '')
     .replace('/README.md', '.md')
