@@ -27,7 +27,7 @@ COMP_WORDS=(${line}); COMP_CWORD=${words.length}; _tidelog; printf '%s\\n' "\${C
 test('bash completes commands, subcommands and their options', () => {
   expect(offered('')).toEqual(['consume', 'perf', '--version']);
   expect(offered('perf', '')).toEqual(['consume', 'produce']);
-  expect(offered('debug', 'perf', 'consume', '--')).toEqual(['--group', '--json']);
+  expect(offered('perf', 'consume', '--')).toEqual(['--group', '--json']);
   expect(offered('consume', 'orders', '--js')).toEqual(['--json']);
   // Option values are left to bash's default completion of file names.
   expect(offered('consume', '--from', '')).toEqual([]);
@@ -35,13 +35,7 @@ test('bash completes commands, subcommands and their options', () => {
 
 test.each(['zsh', 'fish'] as const)('the %s script contains every command and option with its description', (shell) => {
   const script = completionScript(shell, tree);
-  for (const part of [
-    'perf things',
-    'consume things',
-    'throughput',
-    "what it'\\''s for",
-    '"tidelog debug perf produce"',
-  ]) {
+  for (const part of ['perf things', 'consume things', 'throughput', "what it'\\''s for", '"tidelog perf produce"']) {
     expect(script).toContain(part);
   }
 });
