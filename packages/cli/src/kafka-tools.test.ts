@@ -57,6 +57,8 @@ const translations = [
   ],
   ['kafka-consumer-groups --list', 'groups list --names'],
   ['kafka-consumer-groups --list --type classic', 'groups list --type classic'],
+  ['kafka-consumer-groups --list --type', 'groups list --type classic,consumer'],
+  ['kafka-consumer-groups --type --list', 'groups list --type classic,consumer'],
   ['kafka-consumer-groups --delete --all-groups', 'groups delete --all-groups --type classic,consumer'],
   ['kafka-acls --help', 'security acls --help'],
   ['kafka-consumer-perf-test --topic t --messages 9', 'debug perf consume --topic t --num-records 9'],

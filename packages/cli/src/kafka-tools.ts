@@ -55,6 +55,17 @@ function groupTypeArguments(args: readonly string[]): string[] {
   return translated.includes('--type') ? translated : [...translated, '--type', 'classic,consumer,share'];
 }
 
+function consumerGroupArguments(args: readonly string[]): readonly string[] {
+  const consumerTypes = 'classic,consumer';
+  // Without --type, the command would also accept the name of a share group.
+  if (!args.includes('--list')) return [...args, '--type', consumerTypes];
+  // In Kafka's tool, --type without a value lists all consumer groups with their types.
+  return args.flatMap((one, index) => {
+    const hasValue = args[index + 1]?.startsWith('--') === false;
+    return one === '--type' && !hasValue ? [one, consumerTypes] : one;
+  });
+}
+
 const tools: Readonly<Record<string, Tool>> = {
   'kafka-acls': {
     command: 'security acls',
@@ -72,8 +83,7 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-consumer-groups': {
     command: 'groups',
     subcommands: groupActions,
-    // Without --type, the command would also accept the name of a share group.
-    options: (args) => (args.includes('--list') ? args : [...args, '--type', 'classic,consumer']),
+    options: consumerGroupArguments,
   },
   'kafka-console-consumer': { command: 'consume', options: consumeArguments },
   'kafka-console-producer': { command: 'produce', options: (args) => args.map((one) => olderNames[one] ?? one) },
