@@ -37,9 +37,9 @@ test('a group and a path run separately', () => {
   expect([...selectRuns(['replication', file], []).keys()]).toEqual(['replication', 'paths']);
 });
 
-test('the report lists the survivors, and counts uncovered mutants as undetected', () => {
+test('the report lists the survivors, and counts a mutant that no test ran to its end as undetected', () => {
   const location = { start: { line: 1, column: 5 }, end: { line: 2, column: 4 } };
-  const mutants = ['Killed', 'Timeout', 'Survived', 'NoCoverage', 'Ignored'].map((status) => ({
+  const mutants = ['Killed', 'Timeout', 'Survived', 'NoCoverage', 'RuntimeError', 'Ignored'].map((status) => ({
     status,
     location,
     replacement: 'true',
@@ -47,9 +47,10 @@ test('the report lists the survivors, and counts uncovered mutants as undetected
   expect(formatReport({ files: { 'a.ts': { source: 'if (a <\n  b) c();', mutants } } }).split('\n')).toEqual([
     'a.ts:1:5  a < b  ->  true',
     'a.ts:1:5  a < b  ->  true  (not covered)',
+    'a.ts:1:5  a < b  ->  true  (the test runner failed)',
     '',
     ' Score    Detected  File',
-    ' 50.0%         2/4  a.ts',
-    ' 50.0%         2/4  total',
+    ' 40.0%         2/5  a.ts',
+    ' 40.0%         2/5  total',
   ]);
 });

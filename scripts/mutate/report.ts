@@ -15,8 +15,15 @@ export interface MutationReport {
   readonly files: Record<string, { readonly source: string; readonly mutants: readonly Mutant[] }>;
 }
 
+/** The statuses of the undetected mutants, each with its note in the report. */
+const survivorNotes: Readonly<Record<string, string>> = {
+  Survived: '',
+  NoCoverage: '  (not covered)',
+  RuntimeError: '  (the test runner failed)',
+};
+
 const isDetected = ({ status }: Mutant): boolean => status === 'Killed' || status === 'Timeout';
-const isSurvivor = ({ status }: Mutant): boolean => status === 'Survived' || status === 'NoCoverage';
+const isSurvivor = ({ status }: Mutant): boolean => Object.hasOwn(survivorNotes, status);
 
 export function formatReport(report: MutationReport): string {
   const files = Object.entries(report.files).sort(([a], [b]) => a.localeCompare(b));
@@ -36,7 +43,7 @@ function formatSurvivor(file: string, source: string, { location, replacement, s
   const lines = source.split('\n').slice(start.line - 1, end.line);
   const lastLine = (lines.pop() ?? '').slice(0, end.column - 1);
   const original = [...lines, lastLine].join('\n').slice(start.column - 1);
-  const note = status === 'NoCoverage' ? '  (not covered)' : '';
+  const note = survivorNotes[status] ?? '';
   return `${file}:${start.line}:${start.column}  ${abbreviate(original)}  ->  ${abbreviate(replacement)}${note}`;
 }
 
