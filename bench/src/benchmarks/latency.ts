@@ -44,7 +44,8 @@ export async function warmUpNewClusters(comparison: ClusterComparison): Promise<
 export const light: Benchmark<ClusterComparison> = {
   name: 'light',
   description: 'latency at 200 records per second with and without fsync, compared with Apache Kafka without it',
-  run: (comparison) => compareLatency(comparison, lightLoad, 40_000),
+  // The JVM compiles a method after a number of calls, so a light load needs a long warm-up.
+  run: (comparison) => compareLatency(comparison, lightLoad, 240_000),
 };
 
 export const keyed: Benchmark<ClusterComparison> = {
