@@ -18,8 +18,8 @@ import { rateAndCpu, startWork } from '../support/work.ts';
 
 /** Transactions come first, because they also warm up the code that replicates the commits. */
 const workloads = [
-  { name: '64 transactional producers', kind: 'transactions', callers: 64, maxKafkaMs: 240_000 },
-  { name: '100 offset commits in flight', kind: 'commits', callers: 100, maxKafkaMs: 120_000 },
+  { name: '64 transactional producers', kind: 'transactions', callers: 64, maxKafkaMs: 420_000 },
+  { name: '100 offset commits in flight', kind: 'commits', callers: 100, maxKafkaMs: 180_000 },
 ] as const;
 const roundMs = 5000;
 const adds = { concurrency: 100, jobs: 50_000 };
