@@ -93,3 +93,20 @@ test.for([
     return isInterrupted;
   }),
 );
+
+test('a crash at any step of restarting a log that ends below its start offset is not a loss', () =>
+  atEachStep(async (step) => {
+    const fixture = await LogFixture.open();
+    const { world } = fixture;
+    const log = fixture.log();
+    await fixture.put(log, ['synced']);
+    await world.run(log.flush());
+    await fixture.put(log, ['not synced']);
+    log.updateHighWatermark(2);
+    log.incrementLogStartOffset(2, 'DeleteRecords');
+    await world.run(fixture.store.checkpoint());
+    const isInterrupted = await world.interrupt(step, () => fixture.crash());
+    const { logStartOffset, logEndOffset, losses } = await fixture.kill();
+    expect([logStartOffset, logEndOffset, losses.list()]).toEqual([2, 2, []]);
+    return isInterrupted;
+  }));

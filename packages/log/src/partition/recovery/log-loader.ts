@@ -161,8 +161,9 @@ function restartAt(state: LogState, offset: number): void {
   const fresh = state.newSegment(offset);
   state.segments.resetTo(fresh);
   state.markers.moveStart(offset);
-  removeSegments(state, segments, 0);
+  // Create the new file first, because a log without segments counts as lost.
   fresh.tryCreate();
+  removeSegments(state, segments, 0);
   state.epochs.clear();
   // Clear the producer state, or a transaction could stay open forever. Its marker may have been lost, and the
   // coordinator will not resend it.
