@@ -55,6 +55,25 @@ test.each(['kill', 'restart'] as const)('recovery skips the batches from before 
   expect([again.offline, again.logEndOffset, again.segmentCount]).toEqual([undefined, 100, 2]);
 });
 
+test('the previous checkpoint stays usable until the new recovery point is saved', async () => {
+  const fixture = await open();
+  const { disk } = fixture.world;
+  const log = fixture.log();
+  await fill(fixture, log);
+  await checkpoint(fixture);
+  await fill(fixture, log);
+  let hasCrashed = false;
+  disk.fault = (_, path) => {
+    hasCrashed ||= path.includes('recovery-point');
+    return hasCrashed ? 'EIO' : undefined;
+  };
+  await checkpoint(fixture);
+  disk.fault = undefined;
+  corruptFirstBatch(fixture, log);
+  const again = await fixture.kill();
+  expect([again.offline, again.logEndOffset]).toEqual([undefined, 24]);
+});
+
 test('a checkpoint removes the snapshots of earlier checkpoints, but not those at the start of a segment', async () => {
   const fixture = await open();
   const log = fixture.log();

@@ -66,14 +66,17 @@ test.for([undefined, 'ENOSPC'] as const)('a truncation sets the later segments a
   ]);
 });
 
-test('the loss of the end of a segment is a torn write', async () => {
-  const fixture = await fill();
-  const file = fixture.world.disk.open(must(fixture.log().segments()[1]).path, 'write');
-  file.truncate(file.size() / 2);
-  file.close();
-  const reopened = await fixture.kill();
-  expect([reopened.logEndOffset, reopened.losses.range('hole'), reopened.offline]).toEqual([6, undefined, undefined]);
-});
+test('the loss of the end of a segment is a torn write, however often the recovery is interrupted', () =>
+  atEachStep(async (step) => {
+    const fixture = await fill();
+    const file = fixture.world.disk.open(must(fixture.log().segments()[1]).path, 'write');
+    file.truncate(file.size() / 2 + 1);
+    file.close();
+    const isInterrupted = await fixture.world.interrupt(step, () => fixture.kill());
+    const { logEndOffset, losses, offline } = await fixture.kill();
+    expect([logEndOffset, losses.list(), offline, strayOffsets(fixture)]).toEqual([6, [], undefined, [8, 12]]);
+    return isInterrupted;
+  }));
 
 test('a crash while a log is set aside does not leave its empty last segment as the log', async () => {
   for (let allowed = 0, isDone = false; !isDone; allowed++) {
