@@ -1,0 +1,104 @@
+/** Interrupts a node between two writes whose order matters. */
+import { MemoryDisk, must } from '@tidelog/base';
+import { atEachStep } from '@tidelog/log/testing';
+import { expect, test } from 'vitest';
+import { Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
+
+/** Each member keeps only its latest snapshot. */
+const config = { ...shortTimeouts, retentionBytes: 0 };
+
+/** Fails the disk at its sync or rename with the index `step`. The result ends the fault, and is true if it occurred. */
+function failFrom(disk: MemoryDisk, step: number): () => boolean {
+  let writes = 0;
+  disk.fault = (operation) => {
+    if (operation === 'name' || operation === 'sync' || operation === 'syncDirectory') writes++;
+    return writes > step ? 'EIO' : undefined;
+  };
+  return () => {
+    disk.fault = undefined;
+    return writes > step;
+  };
+}
+
+async function commit(quorum: Quorum, value: string): Promise<void> {
+  const { fixture, recorder, epoch } = await quorum.leader();
+  fixture.node.append([Buffer.from(value)], { epoch });
+  await quorum.until(() => recorder.values.includes(value));
+}
+
+/** Writes a snapshot of all values, and deletes the segments that the previous snapshot needed. */
+async function snapshotAndDelete({ fixture: { node, store }, recorder }: Member): Promise<void> {
+  const { lastOffset, epoch } = must(recorder.batches.at(-1));
+  const records = recorder.values.map((value) => Buffer.from(value));
+  must(store.get('__cluster_metadata', 0)).roll();
+  await node.createSnapshot({ offset: lastOffset + 1, epoch }, records);
+  await store.runRetention();
+  await store.checkpoint();
+}
+
+test('a power failure at any step of a snapshot and the deletion of its log loses no record', () =>
+  atEachStep(async (step) => {
+    const quorum = new Quorum(staticVoters(1), config);
+    const disk = new MemoryDisk();
+    const leader = await quorum.open(1, disk);
+    await commit(quorum, 'a');
+    await quorum.resultOf(snapshotAndDelete(leader));
+    await commit(quorum, 'b');
+    const endFault = failFrom(disk, step);
+    await quorum.resultOf(Promise.allSettled([snapshotAndDelete(leader)]));
+    await quorum.resultOf(quorum.kill(leader));
+    const isInterrupted = endFault();
+    const { recorder, fixture } = await quorum.open(1, disk);
+    await commit(quorum, 'c');
+    expect(recorder.values).toEqual(['a', 'b', 'c']);
+    if (!isInterrupted) expect(fixture.node.state().logStartOffset).toBe(3);
+    return isInterrupted;
+  }));
+
+test('a node recovers from a crash at any step of replacing its log with a fetched snapshot', () =>
+  atEachStep(async (step) => {
+    const quorum = new Quorum(staticVoters(1), config);
+    const leader = await quorum.open(1);
+    const disk = new MemoryDisk();
+    const observer = await quorum.open(2, disk);
+    for (const value of 'ab') {
+      await commit(quorum, value);
+      await quorum.replicatedToAll(value);
+      await quorum.resultOf(snapshotAndDelete(observer));
+    }
+    quorum.transport.unreachable.add(9092);
+    for (const value of 'cde') {
+      await commit(quorum, value);
+      await quorum.resultOf(snapshotAndDelete(leader));
+    }
+    const endFault = failFrom(disk, step);
+    quorum.transport.unreachable.delete(9092);
+    const hasFailed = (): boolean => observer.fixture.node.state().diskFault !== undefined;
+    await quorum.until(() => hasFailed() || observer.recorder.values.includes('e'));
+    await quorum.resultOf(observer.fixture.node.shutdown());
+    disk.killProcess();
+    const isInterrupted = endFault();
+    const { recorder } = await quorum.open(2, disk);
+    await quorum.replicatedToAll('e');
+    expect(recorder.values).toEqual(['a', 'b', 'c', 'd', 'e']);
+    return isInterrupted;
+  }));
+
+test('a follower fetches nothing until it has truncated its diverged records', async () => {
+  const quorum = new Quorum(staticVoters(1, 2, 3));
+  for (const id of [1, 2, 3]) await quorum.open(id);
+  await commit(quorum, 'a');
+  const former = await quorum.leader();
+  quorum.transport.unreachable.add(9090 + former.id);
+  former.fixture.node.append([Buffer.from('diverged')], { epoch: former.epoch });
+  const { fixture, epoch } = await quorum.leader(former.epoch);
+  fixture.node.append([Buffer.from('b')], { epoch });
+  // The truncation must lower the recovery point first.
+  former.world.disk.fault = (_, path) => (path.includes('recovery-point') ? 'ENOSPC' : undefined);
+  quorum.transport.unreachable.clear();
+  await quorum.time.advance(3000);
+  expect(former.recorder.values).toEqual(['a']);
+  former.world.disk.fault = undefined;
+  await quorum.replicatedToAll('b');
+  expect([former.recorder.values, former.fixture.failures]).toEqual([['a', 'b'], []]);
+});
