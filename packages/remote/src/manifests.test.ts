@@ -1,4 +1,4 @@
-import { must } from '@tidelog/base';
+import { BucketError, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { manifestRange, type Manifest } from './format/manifest.ts';
 import { Manifests } from './manifests.ts';
@@ -39,6 +39,15 @@ test('a new log start drops whole pages and the leading entries of a page', asyn
   expect(manifestRange(trimmed)).toMatchObject({ baseOffset: 40, segmentCount: 3, dataBytes });
   const keys = [trimmed.key, manifest.pages[1]?.key, ...segments.map(({ key }) => key)];
   expect(await collect(writer.referencedKeys(trimmed))).toEqual(keys);
+});
+
+test.for(['.page', '.page.copy', '.manifest', '.manifest.copy'])('a write fails without its %s', async (suffix) => {
+  const { bucket, writer, manifest } = await writeHistory();
+  const append = [await uploadSegment(bucket, [70, 80]), await uploadSegment(bucket, [80, 90])];
+  bucket.intercept = ({ key }) => {
+    if (key.endsWith(suffix)) throw new BucketError('denied', key, 'failed');
+  };
+  await expect(writer.write({ ...common, base: manifest, append })).rejects.toThrow(BucketError);
 });
 
 test('overlapping segments are rejected (KAFKA-16890)', async () => {

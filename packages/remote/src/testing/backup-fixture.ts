@@ -22,11 +22,15 @@ import { nextStamp } from './segments.ts';
 export const intervalMs: Millis = 30_000;
 
 export class BackupFixture implements BackupController {
-  readonly world: TestWorld = new TestWorld();
+  readonly world: TestWorld;
   readonly bucket: MemoryBucket = new MemoryBucket();
   readonly fatalErrors: Error[] = [];
   activeEpoch: number | undefined = 1;
   image: MetadataImage = emptyMetadataImage;
+
+  constructor(world: TestWorld = new TestWorld()) {
+    this.world = world;
+  }
 
   /** Claims the prefix. The garbage collector keeps two intervals of history. */
   async claim(): Promise<ControllerContext> {
