@@ -50,6 +50,7 @@ describe('a producer that has aborted the offsets 3 to 5 and 8 to 9', () => {
 
   test.for([
     { offset: 4, isAborted: true },
+    { offset: 5, isAborted: true },
     { offset: 6, isAborted: false },
   ])('has the same outcomes if retention makes the cleaner skip to $offset', ({ offset, isAborted }) => {
     const transactions = new CleanedTransactions([first, second]);

@@ -20,3 +20,11 @@ test('keys that differ in one byte or only in their length have different hashes
 test.for(['', 'a', 'four', 'a longer key!'])('the hash of %j does not depend on the bytes around it', (key) => {
   expect(hashOf(Buffer.from(`<<<${key}>>>`), 3, 3 + key.length)).toBe(hashOf(Buffer.from(key)));
 });
+
+/** The values are from an independent implementation of HalfSipHash-1-3. */
+test.for([
+  ['', [0x006a_a750, 0x7fe3_67b1, 0x8eb3_3524, 0xb20d_0f94]],
+  ['a longer key!', [0x6db5_cd7c, 0xe9ef_d3c0, 0xab33_c2d0, 0xc2bd_36bf]],
+] as const)('the hash of %j is the final state of HalfSipHash', ([key, words]) => {
+  expect(hashOf(Buffer.from(key))).toBe(Int32Array.from(words).join());
+});

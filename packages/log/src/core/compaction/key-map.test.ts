@@ -44,6 +44,18 @@ test.for([10, 2 ** 40])('a map whose first key is at offset %i rejects an offset
   expect([offsetOf(map, 'a'), map.latestOffset]).toEqual([last, last]);
 });
 
+/** Each pair shares one word of its hashes, and the first slot that a map with two slots probes. */
+test.for([
+  ['777', '105568'],
+  ['108801', '135893'],
+  ['38154', '117880'],
+  ['13420', '49990'],
+] as const)('the similar hashes of the keys %s and %s are not confused', ([stored, other]) => {
+  const map = new KeyMap({ baseOffset: 0, expectedKeys: 1, bufferBytes: 0, loadFactor: 0.5, hashKey });
+  map.put(Buffer.from(stored), { start: 0, end: stored.length, offset: 5 });
+  expect([offsetOf(map, stored), offsetOf(map, other)]).toEqual([5, -1]);
+});
+
 describe('KeyCollector', () => {
   const keys = ['clean', 'a', '', null, 'b', 'a'];
   const records = keys.map((key) => ({ key: key === null ? null : Buffer.from(key), value: null, timestamp: 1 }));

@@ -57,8 +57,9 @@ test('superseded records and records without a key are removed', () => {
   expect(offsetsOf(rebuilt(filtered(map, true), undefined))).toEqual([13, 14]);
 });
 
-test('records after the last offset of the key map are retained', () => {
-  expect(offsetsOf(rebuilt(filtered(mapOf({ a: 9 })), undefined))).toEqual([10, 11, 12, 13, 14]);
+test('records after the last offset of the key map are retained, with their largest timestamp', () => {
+  const bytes = rebuilt(filtered(mapOf({ a: 9 })), undefined);
+  expect([offsetsOf(bytes), headerOf(bytes).maxTimestamp]).toEqual([[10, 11, 12, 13, 14], 300]);
 });
 
 test('setting a delete horizon preserves record timestamps, offsets and sequences', () => {
