@@ -1,7 +1,6 @@
 /** Runs the rounds of one broker with a real controller, and reads the records back from the newest checkpoint. */
 import { BucketError, Chunks, must, zeroUuid } from '@tidelog/base';
 import { delayNext } from '@tidelog/base/testing';
-import { ConfigResourceType } from '@tidelog/config';
 import type { LogConfig } from '@tidelog/log';
 import { LogFixture } from '@tidelog/log/testing';
 import type { MetadataRecord } from '@tidelog/metadata';
@@ -33,23 +32,14 @@ const registration: MetadataRecord = {
   demotion: 0,
 };
 
-function tieredTopic(name: string, topicId: string): MetadataRecord[] {
-  const replicas = { replicas: [1], isr: [1], directories: [zeroUuid], addingReplicas: [], removingReplicas: [] };
-  const leader = { leader: 1, leaderEpoch: 0, leaderRecoveryState: 0, eligibleLeaderReplicas: [], lastKnownElr: [] };
-  const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name };
-  return [
-    { type: 'topic', name, topicId },
-    { type: 'partition', topicId, partitionId: 0, partitionEpoch: 0, ...replicas, ...leader },
-    { type: 'config', ...resource, name: 'remote.storage.enable', value: 'true' },
-  ];
-}
-
 async function setUp(config: Partial<LogConfig> = {}) {
   const logs = await LogFixture.open({ config, store: { transactionVerification: false } });
   const fixture = new BackupFixture(logs.world);
   const { bucket } = fixture;
   const context = await fixture.claim();
-  fixture.apply(registration, ...tieredTopic('orders', orders), ...tieredTopic('offsets', groupOffsets));
+  fixture.apply(registration);
+  fixture.addTopic('orders', orders);
+  fixture.addTopic('offsets', groupOffsets);
   const writer = new CheckpointWriter(context);
   const logOf = (topicId: string) => logs.log(topicId === orders ? 0 : 1);
   const broker = { isLeader: true, hasAllCommitted: true, holdsCommits: true };

@@ -1,23 +1,29 @@
 /** A controller without brokers that owns generation 1 of a bucket in memory, and builders for its content. */
-import { noMetrics, silentLogger, zeroUuid, type Millis } from '@tidelog/base';
+import { crc32c, noMetrics, silentLogger, zeroUuid, type Millis } from '@tidelog/base';
+import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { TestWorld } from '@tidelog/log/testing';
 import {
   emptyMetadataImage,
+  initialRemotePointer,
   MetadataDelta,
+  newPartition,
   RemoteOwnerState,
   type MetadataImage,
   type MetadataRecord,
 } from '@tidelog/metadata';
 import type { BackupController } from '../backup/backup-context.ts';
 import { tryClaim } from '../backup/claims.ts';
+import { entryAt, withTail } from '../backup/core/entries.ts';
 import { PrefixOwnership, type ControllerContext } from '../backup/prefix-ownership.ts';
-import { encodeCheckpoint, type Checkpoint } from '../format/checkpoint.ts';
+import { encodeCheckpoint, type Checkpoint, type CheckpointEntry } from '../format/checkpoint.ts';
 import { putWithCopy } from '../format/copies.ts';
-import { checkpointKey, copyKey, metadataKey } from '../format/keys.ts';
+import { checkpointKey, copyKey, metadataKey, partitionId, tailKey } from '../format/keys.ts';
 import { encodeMetadataObject } from '../format/metadata-object.ts';
+import { encodeTail } from '../format/tail.ts';
+import { Manifests } from '../manifests.ts';
 import { MemoryBucket } from './memory-bucket.ts';
-import { nextStamp } from './segments.ts';
+import { batchAt, nextStamp, uploadSegment } from './segments.ts';
 
 export const intervalMs: Millis = 30_000;
 
@@ -32,8 +38,8 @@ export class BackupFixture implements BackupController {
     this.world = world;
   }
 
-  /** Claims the prefix. The garbage collector keeps two intervals of history. */
-  async claim(): Promise<ControllerContext> {
+  /** Returns the dependencies of the controller's tasks. The garbage collector keeps two intervals of history. */
+  createContext(): ControllerContext {
     const { world, bucket } = this;
     const settings = testSettings({
       'remote.tail.interval.ms': intervalMs,
@@ -49,13 +55,18 @@ export class BackupFixture implements BackupController {
       onBucketError: () => undefined,
       onFatal: (error: Error) => this.fatalErrors.push(error),
     };
+    return { ...context, clusterId: 'cluster', controller: this, ownership: new PrefixOwnership(context) };
+  }
+
+  /** Like `createContext`, but also claims the prefix. */
+  async claim(): Promise<ControllerContext> {
     const owner = { generation: 1, ownerId: zeroUuid, state: RemoteOwnerState.OWNER };
-    await tryClaim(bucket, owner, world.random);
+    await tryClaim(this.bucket, owner, this.world.random);
     this.apply({ type: 'remoteOwner', ...owner });
-    const ownership = new PrefixOwnership(context);
-    ownership.onMetadata(this.image);
+    const context = this.createContext();
+    context.ownership.onMetadata(this.image);
     await this.advance(0);
-    return { ...context, clusterId: 'cluster', controller: this, ownership };
+    return context;
   }
 
   commit(epoch: number, decide: (image: MetadataImage) => readonly MetadataRecord[]): Promise<boolean> {
@@ -67,6 +78,42 @@ export class BackupFixture implements BackupController {
     const delta = new MetadataDelta(this.image);
     for (const record of records) delta.replay(record);
     this.image = delta.apply({ offset: this.image.offset + records.length, epoch: 1 });
+  }
+
+  /** Creates a tiered topic with one partition, which broker 1 leads. */
+  addTopic(name: string, topicId: string, configs: Readonly<Record<string, string>> = {}): void {
+    const partition = newPartition({ topicId, partitionId: 0, replicas: [1], directories: [zeroUuid] });
+    this.apply({ type: 'topic', name, topicId }, partition);
+    const resource = { type: 'config', resourceType: ConfigResourceType.TOPIC, resourceName: name } as const;
+    for (const [key, value] of Object.entries({ 'remote.storage.enable': 'true', ...configs }))
+      this.apply({ ...resource, name: key, value });
+  }
+
+  /**
+   * Creates the topic `orders`, and stores a checkpoint with its records. The offsets 0 and 1 are in a segment each,
+   * and the offsets 2 and 3 in a tail each. `keys` has the object of each offset.
+   */
+  async storeRecords(
+    configs: Readonly<Record<string, string>> = {},
+  ): Promise<{ readonly entry: CheckpointEntry; readonly keys: readonly string[] }> {
+    const { bucket } = this;
+    const partition = { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', partition: 0 };
+    this.addTopic('orders', partition.topicId, configs);
+    const append = [await uploadSegment(bucket, [0, 1]), await uploadSegment(bucket, [1, 2])];
+    const epochs = [{ epoch: 2, startOffset: 0 }];
+    const manifest = await new Manifests(bucket).write({ partition, append, epochs, nextStamp });
+    const keys = append.map(({ key }) => key);
+    let entry = entryAt(partition, { ...initialRemotePointer, manifest: manifest.key, endOffset: 2, lastEpoch: 2 });
+    for (const baseOffset of [2, 3]) {
+      const key = tailKey(1, nextStamp());
+      const batches = batchAt(baseOffset);
+      const range = { baseOffset, nextOffset: baseOffset + 1 };
+      await bucket.put(key, encodeTail(key, [{ ...partition, ...range, batches, crc: crc32c(batches.toBuffer()) }]));
+      entry = withTail(entry, { ...range, key, segmentOffset: 2, lastEpoch: 2, epochs, mayExtendRun: true });
+      keys.push(key);
+    }
+    await this.store({ partitions: new Map([[partitionId(entry), entry]]) });
+    return { entry, keys };
   }
 
   /** Advances the clock, and waits until the tasks have stopped sending requests. */
