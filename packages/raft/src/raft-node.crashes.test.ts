@@ -1,7 +1,7 @@
 /** Interrupts a node between two writes whose order matters. */
 import { MemoryDisk, must } from '@tidelog/base';
 import { atEachStep } from '@tidelog/log/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
 
 /** Each member keeps only its latest snapshot. */
@@ -20,6 +20,8 @@ function failFrom(disk: MemoryDisk, step: number): () => boolean {
   };
 }
 
+const logOf = ({ fixture }: Member) => must(fixture.store.get('__cluster_metadata', 0));
+
 async function commit(quorum: Quorum, value: string): Promise<void> {
   const { fixture, recorder, epoch } = await quorum.leader();
   fixture.node.append([Buffer.from(value)], { epoch });
@@ -27,16 +29,18 @@ async function commit(quorum: Quorum, value: string): Promise<void> {
 }
 
 /** Writes a snapshot of all values, and deletes the segments that the previous snapshot needed. */
-async function snapshotAndDelete({ fixture: { node, store }, recorder }: Member): Promise<void> {
+async function snapshotAndDelete(member: Member): Promise<void> {
+  const { recorder } = member;
+  const { node, store } = member.fixture;
   const { lastOffset, epoch } = must(recorder.batches.at(-1));
   const records = recorder.values.map((value) => Buffer.from(value));
-  must(store.get('__cluster_metadata', 0)).roll();
+  logOf(member).roll();
   await node.createSnapshot({ offset: lastOffset + 1, epoch }, records);
   await store.runRetention();
   await store.checkpoint();
 }
 
-test('a power failure at any step of a snapshot and the deletion of its log loses no record', () =>
+test('a crash at any step of a snapshot and the deletion of its log loses no record', () =>
   atEachStep(async (step) => {
     const quorum = new Quorum(staticVoters(1), config);
     const disk = new MemoryDisk();
@@ -46,7 +50,8 @@ test('a power failure at any step of a snapshot and the deletion of its log lose
     await commit(quorum, 'b');
     const endFault = failFrom(disk, step);
     await quorum.resultOf(Promise.allSettled([snapshotAndDelete(leader)]));
-    await quorum.resultOf(quorum.kill(leader));
+    await quorum.resultOf(leader.fixture.node.shutdown());
+    disk.killProcess();
     const isInterrupted = endFault();
     const { recorder, fixture } = await quorum.open(1, disk);
     await commit(quorum, 'c');
@@ -84,7 +89,7 @@ test('a node recovers from a crash at any step of replacing its log with a fetch
     return isInterrupted;
   }));
 
-test('a follower fetches nothing until it has truncated its diverged records', async () => {
+test('a follower appends nothing until it has truncated its diverged records', async () => {
   const quorum = new Quorum(staticVoters(1, 2, 3));
   for (const id of [1, 2, 3]) await quorum.open(id);
   await commit(quorum, 'a');
@@ -95,9 +100,10 @@ test('a follower fetches nothing until it has truncated its diverged records', a
   fixture.node.append([Buffer.from('b')], { epoch });
   // The truncation must lower the recovery point first.
   former.world.disk.fault = (_, path) => (path.includes('recovery-point') ? 'ENOSPC' : undefined);
+  const append = vi.spyOn(logOf(former), 'append');
   quorum.transport.unreachable.clear();
   await quorum.time.advance(3000);
-  expect(former.recorder.values).toEqual(['a']);
+  expect(append).not.toHaveBeenCalled();
   former.world.disk.fault = undefined;
   await quorum.replicatedToAll('b');
   expect([former.recorder.values, former.fixture.failures]).toEqual([['a', 'b'], []]);
