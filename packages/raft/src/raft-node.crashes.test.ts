@@ -1,5 +1,5 @@
 /** Interrupts a node between two writes whose order matters. */
-import { MemoryDisk, must } from '@tidelog/base';
+import { must, type MemoryDisk } from '@tidelog/base';
 import { atEachStep } from '@tidelog/log/testing';
 import { expect, test, vi } from 'vitest';
 import { Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
@@ -7,17 +7,22 @@ import { Quorum, shortTimeouts, staticVoters, type Member } from './testing/test
 /** Each member keeps only its latest snapshot. */
 const config = { ...shortTimeouts, retentionBytes: 0 };
 
-/** Fails the disk at its sync or rename with the index `step`. The result ends the fault, and is true if it occurred. */
+/** Fails the disk from its sync or directory change with the index `step` on. The result is true once it has failed. */
 function failFrom(disk: MemoryDisk, step: number): () => boolean {
-  let writes = 0;
+  let started = 0;
   disk.fault = (operation) => {
-    if (operation === 'name' || operation === 'sync' || operation === 'syncDirectory') writes++;
-    return writes > step ? 'EIO' : undefined;
+    if (operation === 'name' || operation === 'sync' || operation === 'syncDirectory') started++;
+    return started > step ? 'EIO' : undefined;
   };
-  return () => {
-    disk.fault = undefined;
-    return writes > step;
-  };
+  return () => started > step;
+}
+
+/** Ends a member's process, and starts the next one on its disk. */
+async function restart(quorum: Quorum, { id, fixture, world: { disk } }: Member): Promise<Member> {
+  await quorum.resultOf(fixture.node.shutdown());
+  disk.killProcess();
+  disk.fault = undefined;
+  return quorum.open(id, disk);
 }
 
 const logOf = ({ fixture }: Member) => must(fixture.store.get('__cluster_metadata', 0));
@@ -43,29 +48,24 @@ async function snapshotAndDelete(member: Member): Promise<void> {
 test('a crash at any step of a snapshot and the deletion of its log loses no record', () =>
   atEachStep(async (step) => {
     const quorum = new Quorum(staticVoters(1), config);
-    const disk = new MemoryDisk();
-    const leader = await quorum.open(1, disk);
+    const leader = await quorum.open(1);
     await commit(quorum, 'a');
     await quorum.resultOf(snapshotAndDelete(leader));
     await commit(quorum, 'b');
-    const endFault = failFrom(disk, step);
+    const hasFailed = failFrom(leader.world.disk, step);
     await quorum.resultOf(Promise.allSettled([snapshotAndDelete(leader)]));
-    await quorum.resultOf(leader.fixture.node.shutdown());
-    disk.killProcess();
-    const isInterrupted = endFault();
-    const { recorder, fixture } = await quorum.open(1, disk);
+    const { recorder, fixture } = await restart(quorum, leader);
     await commit(quorum, 'c');
     expect(recorder.values).toEqual(['a', 'b', 'c']);
-    if (!isInterrupted) expect(fixture.node.state().logStartOffset).toBe(3);
-    return isInterrupted;
+    if (!hasFailed()) expect(fixture.node.state().logStartOffset).toBe(3);
+    return hasFailed();
   }));
 
 test('a node recovers from a crash at any step of replacing its log with a fetched snapshot', () =>
   atEachStep(async (step) => {
     const quorum = new Quorum(staticVoters(1), config);
     const leader = await quorum.open(1);
-    const disk = new MemoryDisk();
-    const observer = await quorum.open(2, disk);
+    const observer = await quorum.open(2);
     for (const value of 'ab') {
       await commit(quorum, value);
       await quorum.replicatedToAll(value);
@@ -76,17 +76,13 @@ test('a node recovers from a crash at any step of replacing its log with a fetch
       await commit(quorum, value);
       await quorum.resultOf(snapshotAndDelete(leader));
     }
-    const endFault = failFrom(disk, step);
+    const hasFailed = failFrom(observer.world.disk, step);
     quorum.transport.unreachable.delete(9092);
-    const hasFailed = (): boolean => observer.fixture.node.state().diskFault !== undefined;
     await quorum.until(() => hasFailed() || observer.recorder.values.includes('e'));
-    await quorum.resultOf(observer.fixture.node.shutdown());
-    disk.killProcess();
-    const isInterrupted = endFault();
-    const { recorder } = await quorum.open(2, disk);
+    const { recorder } = await restart(quorum, observer);
     await quorum.replicatedToAll('e');
     expect(recorder.values).toEqual(['a', 'b', 'c', 'd', 'e']);
-    return isInterrupted;
+    return hasFailed();
   }));
 
 test('a follower appends nothing until it has truncated its diverged records', async () => {

@@ -65,6 +65,26 @@ test('a response from a later epoch ends the transfer', () => {
   expect(receiveChunk(transferring(), { leaderId: 3, leaderEpoch: 6 })).not.toContain('writeSnapshotPart');
 });
 
+test('a chunk that arrives after the follower has lost its leader is not written', () => {
+  const follower = transferring();
+  follower.serveVote(3, { epoch: 6 });
+  expect(receiveChunk(follower, { leaderId: 2, leaderEpoch: 5 })).toBe('');
+});
+
+test('each chunk counts as contact with the leader, so a long transfer causes no election', () => {
+  const follower = transferring();
+  for (const position of [4, 5]) {
+    follower.wait(defaultRaftConfig.fetchTimeoutMs - 1);
+    receiveChunk(follower, { position, bytes: Buffer.alloc(1) });
+  }
+  expect(follower.role).toBe('follower');
+});
+
+test('a snapshot that lacks committed records is not fetched', () => {
+  const follower = memberIn('follower', { log: { committedOffset: 10 } });
+  expect(follower.receiveFetch({ snapshotId: { offset: 8, epoch: 2 } })).toMatch(/^stopOnConflict(?!.*openSnapshotPart)/);
+});
+
 test('the log restarts with the voters of the snapshot, however long its verification takes', () => {
   const follower = transferring();
   receiveChunk(follower);

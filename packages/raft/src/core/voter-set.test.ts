@@ -1,3 +1,4 @@
+import { zeroUuid } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { keyOf, votersOf } from '../testing/scripted-member.ts';
 import { History, sameVoter, supportedKraftVersions } from './voter-set.ts';
@@ -16,6 +17,13 @@ test.for([
   })),
 ])('a voter with %j needs an update', (changes) => {
   expect([sameVoter(voter, { ...voter }), sameVoter(voter, { ...voter, ...changes })]).toEqual([true, false]);
+});
+
+test("only a dynamic quorum knows its voters' directories", () => {
+  const isKnown = [votersOf([1]), votersOf([1], { directoryId: zeroUuid }), votersOf([2])].map((voters) =>
+    voters.isDirectoryKnown(1),
+  );
+  expect(isKnown).toEqual([true, false, false]);
 });
 
 test('a node cannot have two votes', () => expect(() => votersOf([1, 1])).toThrow('duplicate'));
