@@ -55,3 +55,22 @@ test.each([
     maxDecompressedBatchBytes: limits.batch,
   });
 });
+
+test.for([
+  { total: '5000', local: '-2', effective: 5000 },
+  { total: '-1', local: '-2', effective: -1 },
+  { total: '5000', local: '0', effective: 0 },
+  { total: '5000', local: '9000', effective: 5000 },
+  { total: '0', local: '9000', effective: 0 },
+  { total: '-1', local: '9000', effective: 9000 },
+])('the local retention is at most the total retention: %o', ({ total, local, effective }) => {
+  expect(configOf({ 'retention.ms': total, 'local.retention.ms': local }).localRetentionMs).toBe(effective);
+  expect(configOf({ 'retention.bytes': total, 'local.retention.bytes': local }).localRetentionBytes).toBe(effective);
+});
+
+test.for([
+  ['delete', false],
+  ['compact,delete', true],
+] as const)('a tiered log with the policy %s stays whole on disk: %s', ([policy, keepsWholeLog]) => {
+  expect(configOf({ 'cleanup.policy': policy }).keepsWholeLog).toBe(keepsWholeLog);
+});
