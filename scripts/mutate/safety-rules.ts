@@ -69,6 +69,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'leader.ts',
       'leader-append.ts',
       'raft-core.ts',
+      'end-quorum.ts',
       'member.ts',
       'snapshot-fetch.ts',
       'replica-key.ts',
@@ -114,7 +115,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'log-writes': {
     folder: 'packages/log/src',
     sources: ['partition/write', 'core/roll.ts'],
-    tests: ['partition/write'],
+    tests: ['partition/write', 'core/roll.test.ts'],
   },
   'log-journal': { folder: 'packages/log/src', sources: ['journal'] },
   'log-deletion': {
@@ -148,7 +149,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'memory/tail-cache.ts',
       'memory/read-ahead.ts',
     ],
-    tests: ['partition/read', 'partition/partition-log.test.ts', 'partition/partition-log.lifecycle.test.ts', 'memory'],
+    tests: ['partition/read', 'partition/partition-log.{test,lifecycle.test,interleaving.test}.ts', 'memory'],
   },
   'log-segments': {
     folder: 'packages/log/src',
@@ -170,7 +171,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'raft-node': {
     folder: 'packages/raft/src',
     sources: ['delivery.ts', 'effect-*.ts', 'history-check.ts', 'raft-node.ts', 'snapshot-manager.ts'],
-    tests: ['delivery.test.ts', 'raft-node.test.ts', 'raft-races.test.ts'],
+    tests: ['delivery.test.ts', 'lost-voters.test.ts', 'quorum.test.ts', 'raft-*.test.ts'],
   },
   'tiering-uploads': {
     folder: 'packages/tiering/src',
@@ -198,9 +199,14 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'backup-writes': {
     folder: 'packages/remote/src/backup',
     sources: ['checkpoint-writer.ts', 'prefix-*.ts', 'round-barrier.ts', 'tail-uploader.ts'],
-    tests: ['checkpoint-writer.test.ts', 'prefix-*.test.ts'],
+    tests: ['checkpoint-writer.test.ts', 'prefix-*.test.ts', 'tail-uploader.test.ts'],
   },
-  'backup-verification': { folder: 'packages/remote/src/backup', sources: ['verify-backup.ts'] },
+  'backup-verification': {
+    folder: 'packages/remote/src/backup',
+    sources: ['verify-backup.ts'],
+    tests: ['verify-backup.test.ts'],
+  },
+  'log-config': { folder: 'packages/log/src/core', sources: ['log-config.ts'], tests: ['log-config.test.ts'] },
   'server-storage': {
     folder: 'packages/server/src',
     sources: [
@@ -211,7 +217,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'recovery/quorum-recovery.ts',
       'recovery/stray-adoption.ts',
     ],
-    tests: ['storage', 'restore'],
+    tests: ['storage', 'restore', 'recovery'],
   },
   'rolling-update': { folder: 'packages/updater/src', sources: ['core'] },
   'log-producers': { folder: 'packages/log/src/core', sources: ['producers'] },
