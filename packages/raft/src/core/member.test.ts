@@ -39,14 +39,27 @@ test.for([
   { voter: undefined, isRejected: false },
   { voter: { id: 1, directoryId: zeroUuid }, isRejected: false },
   { voter: { id: 1, directoryId: 'former disk' }, isRejected: true },
-])('a member follows a leader, but acknowledges it only as the voter that it addresses: %j', ({ voter, isRejected }) => {
-  const member = memberIn('unattached');
-  const trace = begin(member, { voter });
-  expect([member.role, trace.includes(`error=${ErrorCode.INVALID_VOTER_KEY}`)]).toEqual(['follower', isRejected]);
-});
+])(
+  'a member follows a leader, but acknowledges it only as the voter that it addresses: %j',
+  ({ voter, isRejected }) => {
+    const member = memberIn('unattached');
+    const trace = begin(member, { voter });
+    expect([member.role, trace.includes(`error=${ErrorCode.INVALID_VOTER_KEY}`)]).toEqual(['follower', isRejected]);
+  },
+);
 
 test('a repeated BeginQuorumEpoch does not interrupt a follower', () => {
   expect(begin(memberIn('follower'), { leaderId: 2 })).toBe('respond beginQuorumEpoch leader=2@5');
+});
+
+test.for([
+  { successors: [1, 2], role: 'prospective' },
+  { successors: [2, 1], role: 'unattached' },
+  { successors: [2], role: 'unattached' },
+])('only the first successor of a resigned leader runs at once: %j', ({ successors, role }) => {
+  const member = memberIn('unattached');
+  end(member, { preferredCandidates: successors.map(keyOf) });
+  expect(member.role).toBe(role);
 });
 
 describe('a new leader', () => {
@@ -71,6 +84,13 @@ describe('a new leader', () => {
     const leader = memberIn('leader');
     leader.step({ kind: 'resigned', epoch: 5, reason: '' });
     expect(respond(leader, 2)).toBe('');
+  });
+
+  test('learns of its successor from a response to EndQuorumEpoch', () => {
+    const leader = memberIn('leader');
+    leader.step({ kind: 'resigned', epoch: 5, reason: '' });
+    leader.receive(2, { kind: 'endQuorumEpoch', ...leader.leaderInfo(3), leaderEpoch: 6 });
+    expect(leader.persisted).toMatchObject({ leaderId: 3, leaderEpoch: 6 });
   });
 
   test('completes its shutdown once each voter has responded or failed', () => {

@@ -82,7 +82,9 @@ test('each chunk counts as contact with the leader, so a long transfer causes no
 
 test('a snapshot that lacks committed records is not fetched', () => {
   const follower = memberIn('follower', { log: { committedOffset: 10 } });
-  expect(follower.receiveFetch({ snapshotId: { offset: 8, epoch: 2 } })).toMatch(/^stopOnConflict(?!.*openSnapshotPart)/);
+  expect(follower.receiveFetch({ snapshotId: { offset: 8, epoch: 2 } })).toMatch(
+    /^stopOnConflict(?!.*openSnapshotPart)/,
+  );
 });
 
 test('the log restarts with the voters of the snapshot, however long its verification takes', () => {

@@ -2,6 +2,7 @@ import { TestWorld } from '@tidelog/log/testing';
 import { expect, test } from 'vitest';
 import { batchAt } from '../testing/scripted-member.ts';
 import { openStoredLog } from '../testing/stored-log.ts';
+import { encodeBatch } from './batch-codec.ts';
 import { MetadataLog } from './metadata-log.ts';
 
 /** Returns a log with the synced offsets 0 and 1. `reports` waits for the disk, and returns the new events. */
@@ -61,4 +62,18 @@ test.for([
   await reports();
   log.commit(next + 1);
   expect([stored.highWatermark, stored.epochAt(next)]).toEqual([next + 1, 2]);
+});
+
+test('a batch that the log rejects is reported as lost, but not the batches that were queued after it', async () => {
+  const { log, reports } = await opened();
+  const bytes = encodeBatch(batchAt(0, 1), 0);
+  log.append({ ...batchAt(2, 1), payload: { kind: 'encoded', bytes } });
+  log.append(batchAt(3, 1));
+  expect(await reports()).toEqual(['lost 2', 'appendFailed 2']);
+});
+
+test('a read returns a batch that exceeds its size limit', async () => {
+  const { world, log } = await opened();
+  const outcome = await world.run(Promise.resolve(log.read({ offset: 0, maxBytes: 1, upTo: 2 })));
+  expect(outcome.kind === 'data' && outcome.records.byteLength).toBeGreaterThan(1);
 });

@@ -54,6 +54,8 @@ test('a recovery appends each record once, and replaces the voters in a much lat
     voters: sole.voters,
     lastElectionVoterIds: [1],
   });
+  expect(new QuorumStateFile(world.disk, log.path, local.id).read()?.isAuthoritative).toBe(false);
+  expect(JSON.parse(world.disk.readFile(`${log.path}/quorum-state`).toString())).toMatchObject({ data_version: 1 });
   const snapshots = new SnapshotStore(world, log.path);
   const { initial } = await world.run(loadLog({ log, snapshots, configuredVoters: VoterSet.none, committedOffset: 5 }));
   expect(initial).toMatchObject({

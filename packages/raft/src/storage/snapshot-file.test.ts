@@ -18,11 +18,17 @@ test('a snapshot has the voters of its control records', () => {
   expect(verifySnapshot(file, 'path')).toMatchObject({ voters, kraftVersion: 0 });
 });
 
+test('a snapshot of a later kraft.version is rejected', () => {
+  const file = Buffer.concat([header, batchOf({ kind: 'kraftVersion', offset: 0, version: 2 }), footer]);
+  expect(() => verifySnapshot(file, 'path')).toThrow('kraft.version');
+});
+
 test.for([
   ['no header', [footer]],
   ['records before its header', [data, header, footer]],
   ['no footer', [header, data]],
   ['a torn batch', [header, footer.subarray(0, -1)]],
+  ['a corrupt magic byte, which has no CRC', [header, Buffer.from(data).fill(1, 16, 17), footer]],
   ['a blank sector', [header, Buffer.alloc(512), footer]],
 ] as const)('a snapshot with %s is rejected', ([, batches]) => {
   expect(() => verifySnapshot(Buffer.concat(batches), 'path')).toThrow(SnapshotError);

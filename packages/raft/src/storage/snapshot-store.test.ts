@@ -1,4 +1,6 @@
+import { Chunks } from '@tidelog/base';
 import { atEachStep, TestWorld } from '@tidelog/log/testing';
+import { batchesOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { VoterSet } from '../core/voter-set.ts';
 import { SnapshotStore } from './snapshot-store.ts';
@@ -58,4 +60,26 @@ test('a new transfer removes the other partial files, but no snapshot', async ()
   await store.writePart(abandoned, 0, Buffer.alloc(10));
   await store.openPart({ offset: 30, epoch: 3 });
   expect([await store.openPart(abandoned), store.list()]).toEqual([0, [id]]);
+});
+
+test('a large snapshot of a static quorum has consecutive batches of a limited size', async () => {
+  const { store } = await emptyStore();
+  const size = await store.create({ ...input, records: Array.from({ length: 3 }, () => Buffer.alloc(128 * 1024)) });
+  const { bytes } = await store.readBytes(id, 0, size);
+  const batches = Array.from(batchesOf(Chunks.of(bytes)), ({ header }) => `${header.baseOffset}-${header.lastOffset}`);
+  expect(batches).toEqual(['0-0', '1-2', '3-3', '4-4']);
+});
+
+test('a chunk ends at its size limit or at the end of the snapshot', async () => {
+  const { store } = await emptyStore();
+  const size = await store.create(input);
+  const chunks = await Promise.all([0, size - 4, size, size + 1].map((position) => store.readBytes(id, position, 10)));
+  expect(chunks.map(({ bytes }) => bytes.length)).toEqual([10, 4, 0, 0]);
+});
+
+test('a partial file that cannot be discarded is reported, because the next transfer would continue it', async () => {
+  const { world, store } = await emptyStore();
+  await store.writePart(id, 0, Buffer.alloc(10));
+  world.disk.fault = () => 'EIO';
+  await expect(store.discardPart(id)).rejects.toThrow('EIO');
 });
