@@ -12,7 +12,10 @@ import { entryOf } from './testing/log-facts.ts';
 
 /** Starts the download of a log that has lost its end. Its backup ends at offset 10. */
 async function lostEnd({ outcomes = [] }: Partial<Pick<Attempt, 'outcomes'>> = {}) {
-  const fixture = await LogFixture.open({ config: { flushBeforeAck: false }, store: { transactionVerification: false } });
+  const fixture = await LogFixture.open({
+    config: { flushBeforeAck: false },
+    store: { transactionVerification: false },
+  });
   const { world } = fixture;
   const log = fixture.log();
   log.tier.markDownload('lostEnd');
@@ -40,7 +43,11 @@ function piece(from: number, to: number): TailPiece {
   return { from, to, content: Chunks.of(Buffer.concat(batches)) };
 }
 
-const lostPiece = (from: number, to: number): TailPiece => ({ from, to, content: new BucketError('notFound', 'tail', '') });
+const lostPiece = (from: number, to: number): TailPiece => ({
+  from,
+  to,
+  content: new BucketError('notFound', 'tail', ''),
+});
 
 test('a download skips the pieces that the log already has, even if they are lost', async () => {
   const { log, append } = await lostEnd();
@@ -56,7 +63,11 @@ test('a download stops at a lost tail until its loss is accepted', async () => {
   expect(log.logEndOffset).toBe(2);
   const backup = new BackupFixture();
   backup.addTopic(log.topic, log.topicId);
-  backup.apply({ type: 'acceptedLoss', topicId: log.topicId, objects: [{ partition: 0, key: 'tail', from: 2, to: 4 }] });
+  backup.apply({
+    type: 'acceptedLoss',
+    topicId: log.topicId,
+    objects: [{ partition: 0, key: 'tail', from: 2, to: 4 }],
+  });
   replicas.image = backup.image;
   await append(...pieces);
   expect(log.logEndOffset).toBe(5);

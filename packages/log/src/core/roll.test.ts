@@ -38,7 +38,10 @@ const openFor = (ms: number, changes: Situation): Situation => ({
   ...changes,
   active: { createdAt: now - ms, ...changes.active },
 });
-const manyProducers = (retentionMs: number): Situation => ({ active: { producerCount: 1000 }, config: { retentionMs } });
+const manyProducers = (retentionMs: number): Situation => ({
+  active: { producerCount: 1000 },
+  config: { retentionMs },
+});
 const compacted = (minCompactionLagMs: number, maxCompactionLagMs: number): Situation => ({
   config: { cleanupPolicy: ['compact'], segmentMs: 100 * dayMs, minCompactionLagMs, maxCompactionLagMs },
 });

@@ -39,7 +39,8 @@ export async function emptyNode(): Promise<EmptyNode> {
     fixture,
     world,
     disk: world.disk,
-    restore: (options) => world.run(restoreCluster({ world, config, logger: silentLogger, isForced: true, ...options })),
+    restore: (options) =>
+      world.run(restoreCluster({ world, config, logger: silentLogger, isForced: true, ...options })),
     readMetadata: () => readImage(world.disk, silentLogger, { directory: metadataDirOf(config) }),
   };
 }
