@@ -7,7 +7,7 @@
  * treat it as crashed. The process keeps running and reports the cause in `state().diskFault`.
  */
 import { assert, noMetrics, toError, TransferSize, type Chunks, type DiskError } from '@tidelog/base';
-import { ErrorCode } from '@tidelog/protocol';
+import { batchHeaderLength, ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState } from './core/events.ts';
 import type { OutboundResponse, ServedRequest } from './core/messages.ts';
@@ -55,6 +55,9 @@ interface Waiting {
 }
 
 const suspended = 'the Raft node is suspended because it cannot write to its metadata disk';
+/** An upper bound for a record's lengths, attributes, deltas and header count. */
+const recordOverheadBytes = 24;
+const diskChecksPerFetchTimeout = 4;
 
 const joining =
   'this controller has no voter set and will join the existing quorum at controller.quorum.bootstrap.servers. ' +
@@ -89,7 +92,7 @@ export class RaftNode {
     this.#monitor = new DiskMonitor({
       clock: world.clock,
       timers: world.timers,
-      intervalMs: config.fetchTimeoutMs / 4,
+      intervalMs: config.fetchTimeoutMs / diskChecksPerFetchTimeout,
       offsets: () => this.#requireRunning().core.log,
       onStalled: (stalledMs) => {
         const { loop } = this.#requireRunning();
@@ -250,8 +253,7 @@ export class RaftNode {
     assert(values.length > 0, 'cannot append an empty batch');
     const { core, loop } = this.#requireRunning();
     const maxSize = this.#options.config.maxBatchSizeInBytes;
-    // Allow 61 bytes for the batch header and 24 per record for its lengths, attributes, deltas and header count.
-    const size = values.reduce((sum, value) => sum + value.length + 24, 61);
+    const size = values.reduce((sum, value) => sum + value.length + recordOverheadBytes, batchHeaderLength);
     if (size > maxSize)
       throw new BatchTooLargeError(
         `a batch of ${values.length} metadata records (${size} bytes) exceeds the limit of ${maxSize} bytes`,

@@ -40,3 +40,8 @@ export function compressPayload(payload: Buffer, { codec }: BatchHeader): Buffer
   if (codec === 'none' || codec === 'unknown') return payload;
   return payload.length <= maxSyncCompressBytes ? compress(codec, payload) : compressAsync(codec, payload);
 }
+
+/** Returns the size of the largest payload that the cleaner processes without yielding: an eighth of its I/O buffer. */
+export function maxUnslicedBytes({ ioBufferBytes }: { readonly ioBufferBytes: number }): number {
+  return ioBufferBytes / 8;
+}

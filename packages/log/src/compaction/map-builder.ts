@@ -10,7 +10,7 @@ import { KeyCollector, KeyMap } from '../core/compaction/key-map.ts';
 import type { AbortedEntry } from '../core/producers/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { verifiedPositionBefore } from '../segment/verified-position.ts';
-import { payloadOf } from './batch-payload.ts';
+import { maxUnslicedBytes, payloadOf } from './batch-payload.ts';
 import type { CleaningRun } from './cleaning-run.ts';
 import { readBatches, type SourceBatch } from './source-reader.ts';
 
@@ -87,7 +87,7 @@ export class MapBuilder {
       return this.#onSeen(header.lastOffset);
     }
     const payload = payloadOf({ header, bytes }, this.#run);
-    if (!Buffer.isBuffer(payload) || payload.length > this.#run.config.ioBufferBytes / 8) {
+    if (!Buffer.isBuffer(payload) || payload.length > maxUnslicedBytes(this.#run.config)) {
       return this.#collectSlowly({ header, bytes }, payload);
     }
     return this.#collectorOf(header, payload).run(Infinity) === 'done' && this.#onSeen(header.lastOffset);

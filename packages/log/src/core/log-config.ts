@@ -12,6 +12,8 @@ import {
 } from '@tidelog/config';
 import { defaultMaxRecordsBytes } from '@tidelog/protocol';
 
+const maxJobBytes = 16 * 1024 * 1024;
+
 type CleanupPolicy = 'delete' | 'compact';
 type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 type MessageTimestampType = 'CreateTime' | 'LogAppendTime';
@@ -71,8 +73,8 @@ export interface LogConfig {
  */
 export function logConfigOf(effective: EffectiveConfigs): LogConfig {
   const values = topicConfigValues(effective);
-  // A queue is created with small segments, which must not limit the size of a job (at most 16 MiB).
-  const minSegmentBytes = values['job.queue.enable'] ? Math.min(values['max.message.bytes'], 16_777_216) : 0;
+  // A queue is created with small segments, which must not limit the size of a job.
+  const minSegmentBytes = values['job.queue.enable'] ? Math.min(values['max.message.bytes'], maxJobBytes) : 0;
   const segmentBytes = values['internal.segment.bytes'] ?? Math.max(values['segment.bytes'], minSegmentBytes);
   return {
     segmentBytes: values['remote.storage.enable'] ? Math.min(segmentBytes, maxTieredSegmentBytes) : segmentBytes,

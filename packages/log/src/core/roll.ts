@@ -19,6 +19,8 @@ const extendedSpanPerRetention = 0.02;
  * Without it, alternating timestamps would cause a segment for each batch.
  */
 const futureSegmentMs = 3_600_000;
+/** Equal compaction lags cause at most this many segments within max.compaction.lag.ms, or one a day. */
+const maxSegmentsPerLag = 10;
 
 /** The state of the active segment, including accepted batches that are not written yet. */
 export interface ActiveSegment {
@@ -84,7 +86,7 @@ function maxSpanMs(active: ActiveSegment, { segmentMs, retentionMs }: LogConfig,
  */
 function compactedSpanMs({ cleanupPolicy, minCompactionLagMs, maxCompactionLagMs }: LogConfig): number {
   if (!cleanupPolicy.includes('compact')) return Infinity;
-  const lowerBoundMs = Math.min(maxCompactionLagMs / 10, dayMs);
+  const lowerBoundMs = Math.min(maxCompactionLagMs / maxSegmentsPerLag, dayMs);
   return Math.max(maxCompactionLagMs - minCompactionLagMs, lowerBoundMs);
 }
 

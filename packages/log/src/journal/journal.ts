@@ -15,6 +15,7 @@ const maxFileBytes = 32 * 1024 * 1024;
 /** These limits keep the encoding of one group from blocking the event loop. */
 const maxGroupBytes = 2 * 1024 * 1024;
 const maxGroupEntries = 1024;
+const maxHeadroomShare = 1 / 4;
 /** A checkpoint leaves half of the disk's threads to other work. */
 export const concurrentSyncs = 4;
 
@@ -159,7 +160,7 @@ export class Journal {
 
   #fileWithCapacity(): JournalFile | undefined {
     // Replay needs free space, so the journal shrinks to nothing as the disk fills up.
-    const maxBytes = Math.min(maxFileBytes, this.#directory.freeSpace.headroom / 4);
+    const maxBytes = Math.min(maxFileBytes, this.#directory.freeSpace.headroom * maxHeadroomShare);
     if (this.#active !== undefined && this.#active.size >= maxBytes) this.#seal();
     if (this.#active === undefined && this.#files.size < 2 && maxBytes > 0) {
       const name = journalFileName(this.#directory.path, this.#nextNumber++);

@@ -27,6 +27,8 @@ const largeAppendsMaxBytes = 4 * 1024 * 1024;
  * even a tiny append adds an object for the garbage collector.
  */
 const unreadAppendsMax = 4096;
+/** Fewer evicted entries are not worth a copy of the array. */
+const minSlicedEntries = 64;
 
 /** The batches of one written append. */
 export interface Appended {
@@ -248,7 +250,7 @@ export class TailCache implements LruNode<TailCache> {
     this.#kept[this.#start] = undefined;
     this.#start++;
     if (this.#start === this.#kept.length) this.clear();
-    if (this.#start < 64 || this.#start * 2 < this.#kept.length) return true;
+    if (this.#start < minSlicedEntries || this.#start * 2 < this.#kept.length) return true;
     this.#kept = this.#kept.slice(this.#start);
     this.#start = 0;
     return true;

@@ -21,6 +21,8 @@ import { listSnapshots } from './segment-files.ts';
 
 /** A checkpoint takes several syncs, which is not worthwhile for less data than this. */
 const minBytes = 1024 * 1024;
+/** With small segments, this part of segment.bytes is enough. */
+const minSegmentShare = 1 / 8;
 
 /** Completes a segment checkpoint. Call it after the directory's checkpoint files have been written. */
 export type FinishCheckpoint = () => Promise<void>;
@@ -33,7 +35,8 @@ interface LogParts {
 /** Starts a checkpoint if enough data has been written since the last one. Resolves to undefined otherwise. */
 export async function beginSegmentCheckpoint(state: LogState, parts: LogParts): Promise<FinishCheckpoint | undefined> {
   const bytes = state.segments.all.reduce((sum, segment) => sum + segment.unsummarizedBytes, 0);
-  if (!state.status.isOnline || bytes < Math.min(minBytes, state.config.segmentBytes / 8)) return undefined;
+  if (!state.status.isOnline || bytes < Math.min(minBytes, state.config.segmentBytes * minSegmentShare))
+    return undefined;
   const finish = await attempt(state, () => begin(state, parts));
   return finish && (() => attempt(state, finish));
 }

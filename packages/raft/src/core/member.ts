@@ -20,6 +20,8 @@ import {
 } from './replica-key.ts';
 import type { RoleState } from './states.ts';
 
+const maxBackoffDoublings = 10;
+
 /** The subset of RaftConfig that the core uses. */
 export interface CoreConfig {
   /** controller.quorum.election.timeout.ms */
@@ -226,7 +228,8 @@ export class Member {
 
   /** Returns the next election time after `lost` losses: exponential backoff, with jitter to break split votes. */
   electionBackoff(lost: number): number {
-    const maxMs = Math.min(this.config.electionBackoffMaxMs, this.config.retryBackoffMs * 2 ** Math.min(lost, 10));
+    const { electionBackoffMaxMs, retryBackoffMs } = this.config;
+    const maxMs = Math.min(electionBackoffMaxMs, retryBackoffMs * 2 ** Math.min(lost, maxBackoffDoublings));
     return this.now + 1 + this.random.below(Math.max(1, maxMs));
   }
 

@@ -95,6 +95,9 @@ type Report = RoundRequest['reports'][number] & Pick<RoundRequest, 'brokerId'>;
 const roundsPerCheck = 12;
 const partialRoundsPerWarning = 12;
 const noProgress = { sequence: 0, key: '', consistentAt: 0 };
+const topicsPerWarning = 10;
+/** How often a controller that may not write checks whether that has changed. */
+const standbyPollMs = 1000;
 
 export class CheckpointWriter {
   readonly #context: ControllerContext;
@@ -144,7 +147,7 @@ export class CheckpointWriter {
     if (epoch === undefined || generation === undefined) {
       this.#term = undefined;
       this.#barrier.dropAll();
-      return Math.min(intervalMs, 1000);
+      return Math.min(intervalMs, standbyPollMs);
     }
     if (this.#term?.epoch !== epoch || this.#term.generation !== generation)
       this.#term = await this.#beginTerm(epoch, generation);
@@ -450,7 +453,7 @@ export class CheckpointWriter {
     }
     this.#partialRounds = draft.isConsistent() ? 0 : this.#partialRounds + 1;
     if (this.#partialRounds === 0 || this.#partialRounds % partialRoundsPerWarning !== 0) return;
-    const topics = draft.incompleteTopics.slice(0, 10);
+    const topics = draft.incompleteTopics.slice(0, topicsPerWarning);
     const cause =
       topics.length > 0
         ? 'some partitions have no leader, cannot upload all records or have a hanging transaction'

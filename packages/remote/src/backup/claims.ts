@@ -7,6 +7,9 @@ import { listAll } from '../bucket/list-all.ts';
 import { generationKey, generationsPrefix, parseKey, type Claim } from '../format/keys.ts';
 import { latestGeneration, rivalsOf } from './core/ownership.ts';
 
+/** The nonce gives each attempt its own key, so that a withdrawal removes no other claim. */
+const nonceBytes = 4;
+
 export async function listClaims(bucket: Bucket): Promise<Claim[]> {
   const claims: Claim[] = [];
   for await (const { key } of listAll(bucket, generationsPrefix)) {
@@ -18,7 +21,7 @@ export async function listClaims(bucket: Bucket): Promise<Claim[]> {
 
 /** Returns true if the claim succeeded, and false if another cluster has claimed the same or a later generation. */
 export async function tryClaim(bucket: Bucket, claim: Claim, random: Random): Promise<boolean> {
-  const key = generationKey(claim, random.bytes(4));
+  const key = generationKey(claim, random.bytes(nonceBytes));
   const note = `Tidelog ${tidelogVersion} claimed generation ${claim.generation} of this prefix. Do not delete.\n`;
   await bucket.put(key, Chunks.of(Buffer.from(note)));
   if (rivalsOf(claim, await listClaims(bucket)).length === 0) return true;

@@ -27,6 +27,7 @@ import { consistentAncestors, listCheckpoints, readFirstCheckpoint, readLastBack
 
 const concurrentRequests = 16;
 const keysPerBatch = 1000;
+const maxRetryMs = 60_000;
 
 export class GarbageCollector {
   readonly #context: ControllerContext;
@@ -45,7 +46,7 @@ export class GarbageCollector {
     });
     this.#task = createBackupTask(context, {
       step: () => this.#step(),
-      retryMs: Math.min(settings.current['remote.gc.delay.ms'], 60_000),
+      retryMs: Math.min(settings.current['remote.gc.delay.ms'], maxRetryMs),
       onBucketError: (error) => context.onBucketError('collect', error),
     });
     this.#task.start(0);

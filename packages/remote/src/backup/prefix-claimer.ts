@@ -16,6 +16,8 @@ import { isSameOwner, ownershipOf, rivalsOf, type PrefixListing } from './core/o
 import type { ControllerContext } from './prefix-ownership.ts';
 import { isBackupLive, listRecentCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 
+const maxPollMs = 500;
+
 export class PrefixClaimer {
   readonly #context: ControllerContext;
   readonly #task: PeriodicTask;
@@ -93,7 +95,7 @@ export class PrefixClaimer {
         this.#examined = listing;
       }
     }
-    return Math.min(settings.current['remote.tail.interval.ms'], 500);
+    return Math.min(settings.current['remote.tail.interval.ms'], maxPollMs);
   }
 
   async #claim(epoch: number, { owner }: PrefixListing): Promise<void> {

@@ -21,6 +21,8 @@ import { listRecentCheckpoints, readFirstCheckpoint } from './stored-backup.ts';
 /** The time between two checks, in units of remote.tail.interval.ms. */
 const intervalsPerCheck = 6;
 const logLevels: Partial<Record<OwnershipState, LogLevel>> = { checking: 'debug', owner: 'info', readOnly: 'warn' };
+/** The health report shows failing listings only while they are retried, so several retries fit in health.stall.ms. */
+const retriesPerStall = 6;
 
 /** The dependencies of the tasks that run on a controller. */
 export interface ControllerContext extends BackupContext {
@@ -46,8 +48,7 @@ export class PrefixOwnership {
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
     this.#task = createBackupTask(context, {
       step: () => this.check().then(() => intervalsPerCheck * intervalMs),
-      // The health report shows failing listings only while they are retried.
-      retryMs: Math.min(intervalMs, context.settings.current['health.stall.ms'] / 6),
+      retryMs: Math.min(intervalMs, context.settings.current['health.stall.ms'] / retriesPerStall),
       onBucketError: (error) => context.onBucketError('ownership', error),
     });
   }
@@ -100,7 +101,7 @@ export class PrefixOwnership {
     const number = ++this.#checksStarted;
     const claims = await listClaims(bucket);
     const later = await bucket.list(checkpointsPrefix, {
-      after: checkpointsPrefix + padded((owner?.generation ?? 0) + 1, 6),
+      after: checkpointsPrefix + padded((owner?.generation ?? 0) + 1, 'generation'),
     });
     const hasLaterCheckpoint = later.objects.some(({ key }) => parseCheckpointKey(key) !== undefined);
     const isRecognized = await this.#recognize(image, claims);

@@ -28,6 +28,9 @@ import { readMetadataObject, type MetadataObject } from '../format/metadata-obje
 import { isTiered } from './core/partitions.ts';
 import { reportTimeoutMs, stepTimeoutMs } from './core/round.ts';
 
+/** How often `isBackupLive` lists the checkpoints. */
+const livenessPollMs: Millis = 1000;
+
 /** An object that is missing or corrupt. */
 export interface Damage {
   /** The object's key, or a prefix if the key is unknown. */
@@ -236,10 +239,10 @@ export async function isBackupLive(
   // upload of a checkpoint.
   const periodMs = isConsistent ? Math.min(time - (all[1]?.time ?? -Infinity), roundMs) : Infinity;
   const dueInMs = time + Math.max(intervalMs, elapsedMs, periodMs) + roundMs - world.clock.wall();
-  const quietMs = Math.max(2 * intervalMs + 1000, Math.min(dueInMs, intervalMs + roundMs));
+  const quietMs = Math.max(2 * intervalMs + livenessPollMs, Math.min(dueInMs, intervalMs + roundMs));
   const deadline = world.clock.monotonic() + quietMs;
   while (world.clock.monotonic() < deadline) {
-    await sleep(world, Math.min(intervalMs, 1000));
+    await sleep(world, Math.min(intervalMs, livenessPollMs));
     if ((await listCheckpoints(bucket, all[0]?.key)).length > 0) return true;
   }
   return false;

@@ -78,13 +78,14 @@ function partitionPrefix({ topicId, partition }: RemotePartition): string {
  * remove the claim of a later one.
  */
 export function generationKey({ generation, ownerId }: Claim, nonce: Buffer): string {
-  return `${generationsPrefix}${padded(generation, 6)}-${ownerId}-${nonce.toString('hex')}`;
+  return `${generationsPrefix}${padded(generation, 'generation')}-${ownerId}-${nonce.toString('hex')}`;
 }
 
 export function checkpointKey(name: Omit<CheckpointName, 'key'>): string {
   const { generation, sequence, time, durationMs, isConsistent, isRoot, dropsTopic } = name;
   const flags = `${isConsistent ? 'consistent' : 'partial'}${isRoot ? '-root' : ''}${dropsTopic ? '-drops' : ''}`;
-  return `${checkpointsPrefix}${padded(generation, 6)}-${padded(sequence, 12)}-${time}-${durationMs}-${flags}`;
+  const position = `${padded(generation, 'generation')}-${padded(sequence, 'sequence')}`;
+  return `${checkpointsPrefix}${position}-${time}-${durationMs}-${flags}`;
 }
 
 export function parseCheckpointKey(key: string): CheckpointName | undefined {
@@ -133,11 +134,11 @@ export function tailKey(brokerId: number, stamp: Stamp): string {
 }
 
 export function segmentKey(partition: RemotePartition, baseOffset: number, stamp: Stamp): string {
-  return `${partitionPrefix(partition)}${padded(baseOffset, 20)}-${formatStamp(stamp)}.segment`;
+  return `${partitionPrefix(partition)}${padded(baseOffset, 'baseOffset')}-${formatStamp(stamp)}.segment`;
 }
 
 export function pageKey(partition: RemotePartition, baseOffset: number, stamp: Stamp): string {
-  return `${partitionPrefix(partition)}${padded(baseOffset, 20)}-${formatStamp(stamp)}.page`;
+  return `${partitionPrefix(partition)}${padded(baseOffset, 'baseOffset')}-${formatStamp(stamp)}.page`;
 }
 
 export function manifestKey(partition: RemotePartition, stamp: Stamp): string {

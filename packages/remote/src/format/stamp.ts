@@ -14,13 +14,17 @@ export interface Stamp {
   readonly writer: string;
 }
 
+/** The width of each number in a key. */
+const keyDigits = { generation: 6, sequence: 12, stampOffset: 16, counter: 10, baseOffset: 20 } as const;
+const writerIdBytes = 4;
+
 /** Issues the stamps of one process. */
 export class Stamps {
   readonly #writer: string;
   #counter = 0;
 
   constructor(random: Random) {
-    this.#writer = random.bytes(4).toString('hex');
+    this.#writer = random.bytes(writerIdBytes).toString('hex');
   }
 
   next({ generation, offset }: Pick<Stamp, 'generation' | 'offset'>): Stamp {
@@ -30,7 +34,7 @@ export class Stamps {
 
 /** Formats a stamp with fixed widths, so that keys sort in the order of their stamps. */
 export function formatStamp({ generation, offset, counter, writer }: Stamp): string {
-  return `${padded(generation, 6)}-${padded(offset, 16)}-${padded(counter, 10)}-${writer}`;
+  return `${padded(generation, 'generation')}-${padded(offset, 'stampOffset')}-${padded(counter, 'counter')}-${writer}`;
 }
 
 export function parseStamp(text: string): Stamp | undefined {
@@ -44,6 +48,6 @@ export function compareStamps(a: Stamp, b: Stamp): number {
   return a.generation - b.generation || a.offset - b.offset || a.counter - b.counter || byWriter;
 }
 
-export function padded(value: number, digits: number): string {
-  return String(value).padStart(digits, '0');
+export function padded(value: number, field: keyof typeof keyDigits): string {
+  return String(value).padStart(keyDigits[field], '0');
 }

@@ -26,6 +26,8 @@ export interface TimestampSearch {
 /** How far a sequential reader is prefetched. With the download that it is reading, four GETs overlap. */
 const readAheadBytes = 12 * 1024 * 1024;
 const readAheadChunks = 16;
+const firstReadChunks = 2;
+const cacheShare = { first: 0.75, later: 0.5 } as const;
 /** A smaller result is copied, so that a slow client cannot keep an evicted download in memory with a few bytes. */
 const minSharedBytes = 256 * 1024;
 
@@ -160,11 +162,12 @@ export class RemoteReader {
     let count = 0;
     for (const ref of this.#objects.chunks(filter, context)) {
       if (!(ref instanceof Miss)) {
-        if (!this.#objects.prefetch(ref, context, count < 2 ? 0.75 : 0.5)) return;
+        const share = count < firstReadChunks ? cacheShare.first : cacheShare.later;
+        if (!this.#objects.prefetch(ref, context, share)) return;
         bytes += ref.chunk.size;
       }
       count++;
-      if (count >= (isSequential ? readAheadChunks : 2) || bytes >= readAheadBytes) return;
+      if (count >= (isSequential ? readAheadChunks : firstReadChunks) || bytes >= readAheadBytes) return;
     }
   }
 }

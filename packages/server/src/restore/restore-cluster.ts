@@ -29,6 +29,8 @@ import { readRestoreMarker, writeRestoreMarker } from './restore-marker.ts';
 import { checkTopicNames, checkUnused, directoriesOf, formatForRestore, writeMetadataLog } from './restore-storage.ts';
 import { keptSettingsOf, restoredMetadata } from './restored-metadata.ts';
 
+const maxListedObjects = 10;
+
 export interface RestoreOptions extends OfflineNode, CheckpointChoice {
   readonly logger: Logger;
   /** The node IDs of the new cluster's brokers. Defaults to the static voters, or to this node in a dynamic quorum. */
@@ -201,7 +203,7 @@ async function checkRestorable(
 function corruptBackup(damage: readonly Damage[]): Error {
   return new MultilineError([
     'the backup is corrupt:',
-    ...damage.slice(0, 10).map(({ key, problem }) => `  ${key}: ${problem}`),
+    ...damage.slice(0, maxListedObjects).map(({ key, problem }) => `  ${key}: ${problem}`),
     'Repair the objects, choose an earlier time with --at, or use --skip-corrupt to restore without them',
   ]);
 }

@@ -12,6 +12,8 @@ import type { ProducerEntry } from './producer-entry.ts';
  * discarded as the high watermark advances, but the high watermark may stall for days.
  */
 const writtenMax = 10_000;
+/** Fewer forgotten changes are not worth a copy of the array. */
+const minSlicedChanges = 64;
 
 export interface ProducerChange {
   /** The last offset of the batch that caused the change. */
@@ -66,7 +68,7 @@ export class ProducerHistory {
   #forget(count: number): void {
     this.#forgotten = count;
     if (count === this.#changes.length) this.#changes.length = 0;
-    else if (count < 64 || count * 2 < this.#changes.length) return;
+    else if (count < minSlicedChanges || count * 2 < this.#changes.length) return;
     else this.#changes = this.#changes.slice(count);
     this.#forgotten = 0;
   }

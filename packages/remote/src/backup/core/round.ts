@@ -12,6 +12,8 @@ export const stepTimeoutMs: Millis = 2000;
 export const maxHoldMs: Millis = 1000;
 const longHoldMs: Millis = 3 * stepTimeoutMs;
 const failuresPerLongHold = 6;
+const intervalsPerReport = 3;
+const minReportTimeoutMs: Millis = 10_000;
 
 /**
  * Returns the time limit of a hold. A slow broker makes every short hold expire, so an occasional long one keeps the
@@ -23,7 +25,7 @@ export function holdLimitMs(failedHolds: number): Millis {
 
 /** Returns how long the controller waits for the reports. A broker starts no further tail after half of that time. */
 export function reportTimeoutMs(intervalMs: Millis): Millis {
-  return Math.max(3 * intervalMs, 10_000);
+  return Math.max(intervalsPerReport * intervalMs, minReportTimeoutMs);
 }
 
 /** `startedAt` is -1 if the transaction began or ended while the high watermarks were read. */
