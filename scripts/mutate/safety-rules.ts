@@ -93,7 +93,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'log-recovery': {
     folder: 'packages/log/src/partition',
     sources: ['recovery', 'log-markers.ts'],
-    tests: ['recovery'],
+    tests: ['recovery', 'segment-checkpoint.test.ts', '../store/synced-epoch.test.ts'],
   },
   'log-truncation': {
     folder: 'packages/log/src/partition',
@@ -108,6 +108,8 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     tests: [
       'log-truncation*.test.ts',
       'log-checkpoint.test.ts',
+      'log-tier.test.ts',
+      'partition-log.{test,lifecycle.test}.ts',
       'producer-files.test.ts',
       'segment-checkpoint.test.ts',
     ],

@@ -1,8 +1,9 @@
+import type { RemoteStorage } from '@tidelog/broker';
 import { BucketError, Chunks, silentLogger } from '@tidelog/base';
 import { atEachStep, LogFixture } from '@tidelog/log/testing';
 import { emptyMetadataImage, initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
 import { buildBatch } from '@tidelog/protocol';
-import type { EntryTransaction, TailPiece } from '@tidelog/remote';
+import { Manifests, MemoryBucket, type EntryTransaction, type TailPiece } from '@tidelog/remote';
 import { BackupFixture } from '@tidelog/remote/testing';
 import { expect, test } from 'vitest';
 import { DownloadCore } from './core/download-core.ts';
@@ -20,7 +21,9 @@ async function lostEnd({ outcomes = [] }: Partial<Pick<Attempt, 'outcomes'>> = {
   const log = fixture.log();
   log.tier.markDownload('lostEnd');
   const replicas: { image: MetadataImage } = { image: emptyMetadataImage };
-  const deps = { world, replicas, storage: {} } as Partial<LeaderDownloadsDeps> as LeaderDownloadsDeps;
+  const bucket = new MemoryBucket();
+  const storage: RemoteStorage = { bucket, manifests: new Manifests(bucket), ownership: { generation: 1 } };
+  const deps = { world, replicas, storage } as Partial<LeaderDownloadsDeps> as LeaderDownloadsDeps;
   const attempt = {
     restored: new RestoredLog(log, () => false, silentLogger),
     core: new DownloadCore(log, 2, { cause: 'lostEnd', phase: { kind: 'append' }, election: 'clean' }),
