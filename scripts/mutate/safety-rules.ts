@@ -196,7 +196,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'remote-objects': {
     folder: 'packages/remote/src',
     sources: ['format', 'manifests.ts', 'read/remote-*.ts', 'bucket/file-bucket.ts'],
-    tests: ['format', 'manifests.test.ts', 'read', 'bucket/bucket-contract.test.ts'],
+    tests: ['format', 'manifests.test.ts', 'read', 'bucket/{bucket-contract,open-bucket}.test.ts'],
   },
   'backup-writes': {
     folder: 'packages/remote/src/backup',
