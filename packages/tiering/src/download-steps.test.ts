@@ -1,4 +1,4 @@
-import type { RemoteStorage } from '@tidelog/broker';
+import type { RemoteStorage, Replicas } from '@tidelog/broker';
 import { BucketError, Chunks, silentLogger } from '@tidelog/base';
 import { atEachStep, LogFixture } from '@tidelog/log/testing';
 import { emptyMetadataImage, initialRemotePointer, type MetadataImage } from '@tidelog/metadata';
@@ -23,7 +23,8 @@ async function lostEnd({ outcomes = [] }: Partial<Pick<Attempt, 'outcomes'>> = {
   const replicas: { image: MetadataImage } = { image: emptyMetadataImage };
   const bucket = new MemoryBucket();
   const storage: RemoteStorage = { bucket, manifests: new Manifests(bucket), ownership: { generation: 1 } };
-  const deps = { world, replicas, storage } as Partial<LeaderDownloadsDeps> as LeaderDownloadsDeps;
+  const parts: Partial<LeaderDownloadsDeps> = { world, storage, replicas: replicas as Replicas };
+  const deps = parts as LeaderDownloadsDeps;
   const attempt = {
     restored: new RestoredLog(log, () => false, silentLogger),
     core: new DownloadCore(log, 2, { cause: 'lostEnd', phase: { kind: 'append' }, election: 'clean' }),
