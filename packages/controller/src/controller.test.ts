@@ -348,6 +348,20 @@ describe('Envelope', () => {
     expect(CreateTopics.response.decode(bytes, 7, end).topics[0]).toMatchObject({ name: 't', errorCode: 0 });
   });
 
+  it("handles the embedded request with the client's identity, and without the broker's privileges", async () => {
+    const contexts: object[] = [];
+    const authorize = (context: object): boolean => contexts.push(context) > 0;
+    const harness = new ShellHarness({}, [], { allowsAll: false, authorize, authorizeAny: authorize });
+    harness.quorum.lead();
+    const byToken = DefaultPrincipalData.encode({ ...principal, tokenAuthenticated: true }, 0).toBuffer();
+    const sender = { requestPrincipal: Buffer.concat([Buffer.alloc(2), byToken]), clientHostAddress };
+    const pending = harness.send(Envelope, { requestData: seal('t'), ...sender });
+    harness.quorum.commit();
+    await pending;
+    const expected = { principal: 'User:alice', remoteAddress: '10.0.0.1', isByToken: true, isPrivileged: false };
+    expect(contexts.at(-1)).toMatchObject(expected);
+  });
+
   it('fails the envelope with NOT_CONTROLLER if leadership is lost during the request', async () => {
     const harness = await active();
     const pending = harness.send(Envelope, { requestData: seal('t'), requestPrincipal, clientHostAddress });

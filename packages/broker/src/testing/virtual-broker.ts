@@ -3,7 +3,8 @@ import { createNodeWorld, MemoryDisk, must, randomUuid, SeededRandom, type Milli
 import { VirtualTime } from '@tidelog/base/testing';
 import { newPartition } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
-import type { Api, ResponseInputOf } from '@tidelog/protocol';
+import type { Api, RequestInputOf, ResponseInputOf, ResponseOf } from '@tidelog/protocol';
+import type { Authorizer } from '@tidelog/security';
 import { Broker } from '../broker.ts';
 import type { Replica } from '../replication/replica.ts';
 import { batchOf } from './records.ts';
@@ -23,13 +24,13 @@ export class VirtualBroker {
   #diskReady = Promise.resolve();
   #standalone: StandaloneBroker | undefined;
 
-  static async start(): Promise<VirtualBroker> {
+  static async start(authorizer?: Authorizer): Promise<VirtualBroker> {
     const virtual = new VirtualBroker();
     const peer: PeerConnection = {
       send: (api) => new Promise((resolve) => void virtual.#peerRequests.set(api, resolve)),
       close: () => undefined,
     };
-    const started = StandaloneBroker.start(virtual.world, undefined, (options) => {
+    const started = StandaloneBroker.start(virtual.world, authorizer, (options) => {
       return new Broker({
         ...options,
         peers: { to: (id, purpose) => (id === 2 ? peer : options.peers.to(id, purpose)) },
@@ -79,6 +80,17 @@ export class VirtualBroker {
   deleteTopic({ topicId }: Replica): Promise<void> {
     this.standalone.commit({ type: 'removeTopic', topicId });
     return this.settle();
+  }
+
+  /** Sends a client's request, which must not need a timeout to complete. */
+  async request<A extends Api>(
+    api: A,
+    request: RequestInputOf<A>,
+    apiVersion = api.latestStable,
+  ): Promise<ResponseOf<A>> {
+    const response = this.standalone.request(api, request, { apiVersion });
+    await this.settle();
+    return await response;
   }
 
   /** Responds to the latest request of this API to broker 2. */
