@@ -1,12 +1,53 @@
 import { TransactionVerifier } from '@tidelog/coordinator';
-import { runSteps } from '@tidelog/base';
-import { ErrorCode, Produce, readBatchHeader } from '@tidelog/protocol';
+import { must, runSteps, transactionTopic } from '@tidelog/base';
+import { EndTxn, ErrorCode, errorName, InitProducerId, Produce, readBatchHeader } from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
+import { VirtualBroker } from '../testing/virtual-broker.ts';
 import { admitTransaction } from './produce-admission.ts';
+
+/** The producer has the ID 0 and the epoch 1. It has not added a partition to its transaction. */
+async function startProducer() {
+  const virtual = await VirtualBroker.start();
+  await virtual.createTopic(transactionTopic);
+  const replicas = [await virtual.createTopic('a'), await virtual.createTopic('b')];
+  const id = { transactionalId: 'id', transactionTimeoutMs: 60_000 };
+  await virtual.request(InitProducerId, id);
+  await virtual.request(InitProducerId, id);
+  const producer = { ...id, producerId: 0, producerEpoch: 1 };
+  /** Sends one batch for each header, each to another topic. */
+  const produce = async (version: number, headers: readonly object[]): Promise<string[]> => {
+    const topicData = headers.map((header, at) => {
+      const records = batchOf(['x'], { ...producer, baseSequence: 0, isTransactional: true, ...header });
+      return { name: must(replicas[at]).topic, partitionData: [{ index: 0, records }] };
+    });
+    const { responses } = await virtual.request(Produce, { ...id, acks: -1, timeoutMs: 1000, topicData }, version);
+    return responses.map(({ partitionResponses }) => errorName(must(partitionResponses[0]).errorCode));
+  };
+  return { virtual, replicas, producer, produce };
+}
+
+test('from Produce v12, the leader adds each partition to the transaction, so that it gets a marker', async () => {
+  const { virtual, replicas, producer, produce } = await startProducer();
+  expect(await produce(12, [{}, {}])).toEqual(['NONE', 'NONE']);
+  await virtual.request(EndTxn, { ...producer, committed: true });
+  expect(replicas.map(({ lastStableOffset }) => lastStableOffset)).toEqual([2, 2]);
+});
+
+test.each([
+  [10, 'a partition outside the transaction', 'INVALID_TXN_STATE', [{}]],
+  [11, 'a partition outside the transaction', 'TRANSACTION_ABORTABLE', [{}]],
+  [12, 'a fenced epoch', 'INVALID_PRODUCER_EPOCH', [{ producerEpoch: 0 }]],
+  [12, 'a fenced epoch before the current one', 'INVALID_PRODUCER_ID_MAPPING', [{ producerEpoch: 0 }, {}]],
+  [12, "another producer's ID before its own", 'INVALID_PRODUCER_ID_MAPPING', [{ producerId: 5 }, {}]],
+])('Produce v%i with %s fails with %s', async (version, _, error, headers) => {
+  const { replicas, produce } = await startProducer();
+  expect(await produce(version, headers)).toEqual(headers.map(() => error));
+  expect(replicas.map(({ logEndOffset }) => logEndOffset)).toEqual([0, 0]);
+});
 
 test('a transactional batch is rejected if the broker became leader after skipping its verification', async () => {
   const cluster = await TestCluster.start({ brokers: 1 });

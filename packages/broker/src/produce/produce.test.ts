@@ -1,4 +1,4 @@
-import { Chunks, must, StateLimit } from '@tidelog/base';
+import { Chunks, must, schemaRegistryTopic, StateLimit } from '@tidelog/base';
 import { ProducerLimit } from '@tidelog/log';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
@@ -59,9 +59,12 @@ test.each([
   expect(result.baseOffset).toBe(-1);
 });
 
-test("Kafka's admin client may write to internal topics", async () => {
-  const result = await produce(broker, { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', clientId: '__admin_client' });
-  expect(result.errorCode).toBe(ErrorCode.NONE);
+test("Kafka's admin client may write to Kafka's internal topics, but not to the schema registry's", async () => {
+  const errorOf = async (id: string) => (await produce(broker, { topicId: id, clientId: '__admin_client' })).errorCode;
+  const schemasId = 'RRRRRRRRRRRRRRRRRRRRRQ';
+  cluster.controller.createTopic({ name: schemaRegistryTopic, topicId: schemasId, replicas: [[1]] });
+  expect(await errorOf('OOOOOOOOOOOOOOOOOOOOOQ')).toBe(ErrorCode.NONE);
+  expect(await errorOf(schemasId)).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION);
 });
 
 test('Produce rejects zstd before v7 and rejects two batches for one partition', async () => {

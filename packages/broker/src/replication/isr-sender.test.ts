@@ -94,3 +94,22 @@ test('a proposal is not retried if the leader resigns during its request', async
   await time.advance(1000);
   expect(requests).toBe(1);
 });
+
+test.each([
+  ['an error that does not prove a rejection', [{ partitionIndex: 0, errorCode: ErrorCode.REQUEST_TIMED_OUT }]],
+  ['the result of another partition', [{ partitionIndex: 1, errorCode: ErrorCode.NONE }]],
+])('a proposal stays pending after %s, and is sent again', async (_, partitions) => {
+  const time = new VirtualTime();
+  const results = [partitions, [{ partitionIndex: 0, errorCode: ErrorCode.NONE, partitionEpoch: 4 }]];
+  const send = () =>
+    Promise.resolve({ errorCode: ErrorCode.NONE, topics: [{ topicId: 't', partitions: results.shift() }] } as never);
+  const world = { ...createNodeWorld(), clock: time.clock, timers: time.timers };
+  const deps = { world, logger: silentLogger, metrics: noMetrics, nodeId: 1, brokerEpoch: () => 1 };
+  const pending = { before: [], isr: [], leaderEpoch: 0, partitionEpoch: 3, recovering: false };
+  const inputs: object[] = [];
+  const submit = (input: object) => inputs.push(input);
+  const replica = { topicId: 't', partition: 0, core: { leader: { inSync: { pending } } }, submit };
+  new IsrSender({ ...deps, controller: { send } }).send(replica as unknown as Replica, pending);
+  await time.advance(100);
+  expect(inputs).toMatchObject([{ response: { error: ErrorCode.NONE, partitionEpoch: 4 } }]);
+});

@@ -7,12 +7,13 @@ import { GroupRetention } from './group-retention.ts';
 
 const key = 'retention.waits.for.groups';
 const waits = { type: 'config', resourceType: 2, resourceName: 'events', name: key, value: 'billing' } as const;
+const firstId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 let cluster: TestCluster;
 
 beforeEach(async () => {
   cluster = await TestCluster.start({ brokers: 1, log: { segmentBytes: 100, retentionBytes: 1 } });
   cluster.controller.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', replicas: [[1]] });
-  await createAndFill('TTTTTTTTTTTTTTTTTTTTTQ');
+  await createAndFill(firstId);
 });
 
 afterEach(() => cluster.stop());
@@ -22,31 +23,64 @@ async function createAndFill(topicId: string): Promise<void> {
   for (let i = 0; i < 4; i++) await produce(cluster.broker(1), { topicId });
 }
 
-/** Runs retention and returns the log start offset. OffsetFetch returns offset 2 once `responseReady` resolves. */
-async function startAfterRun(responseReady: Promise<void>): Promise<number | undefined> {
+/** The responses of the coordinators. By default, the group has committed offset 2. */
+interface Responses {
+  readonly responseReady?: () => Promise<void>;
+  readonly groupError?: ErrorCode;
+  readonly partitionError?: ErrorCode;
+  readonly shareState?: { readonly startOffset: number; readonly leaderEpoch: number };
+  readonly maxBytes?: number;
+}
+
+/** Runs retention and returns the log start offset. */
+async function startAfterRun(responses: Responses = {}): Promise<number | undefined> {
+  const { responseReady = () => Promise.resolve(), shareState, maxBytes = Infinity } = responses;
+  const { groupError = ErrorCode.NONE, partitionError = ErrorCode.NONE } = responses;
   const { store, replicas } = cluster.broker(1);
-  const partitions = [{ partitionIndex: 0, committedOffset: 2, errorCode: ErrorCode.NONE }];
-  const response = { groups: [{ errorCode: ErrorCode.NONE, topics: [{ name: 'events', partitions }] }] };
+  const partitions = [{ partitionIndex: 0, committedOffset: 2, errorCode: partitionError }];
+  const response = { groups: [{ errorCode: groupError, topics: [{ name: 'events', partitions }] }] };
   await new GroupRetention({
-    shareState: { callAll: () => Promise.resolve([]) },
+    shareState: { callAll: () => Promise.resolve([shareState as never]) },
     logger: silentLogger,
     metrics: noMetrics,
     store,
     replicas,
-    peers: { to: () => ({ send: () => responseReady.then(() => response as never), close: () => undefined }) },
-    settingsOf: ({ configs }, topic) =>
-      configs.topic(topic).has(key) ? { groups: ['billing'], maxBytes: Infinity } : undefined,
+    peers: { to: () => ({ send: () => responseReady().then(() => response as never), close: () => undefined }) },
+    settingsOf: ({ configs }, topic) => (configs.topic(topic).has(key) ? { groups: ['billing'], maxBytes } : undefined),
   }).run();
   return replicas.get('events', 0)?.logStartOffset;
 }
 
-test('retention deletes only the records that the group has consumed', async () => {
+test.each<[string, number, Responses]>([
+  ['the group has consumed two records', 2, {}],
+  ['the request fails', 0, { responseReady: () => Promise.reject(new Error('closed')) }],
+  ['the coordinator returns an error', 0, { groupError: ErrorCode.NOT_COORDINATOR }],
+  ['the offset has an error', 0, { partitionError: ErrorCode.TOPIC_AUTHORIZATION_FAILED }],
+  ['the unread records exceed retention.waits.max.bytes', 4, { maxBytes: 1 }],
+])('if %s, retention deletes %i records', async (_, deleted, responses) => {
   cluster.controller.commit(waits);
-  expect(await startAfterRun(Promise.resolve())).toBe(2);
+  expect(await startAfterRun(responses)).toBe(deleted);
+});
+
+test.each([
+  { startOffset: -1, leaderEpoch: 0, deleted: 0 },
+  { startOffset: 5, leaderEpoch: 1, deleted: 5 },
+  { startOffset: 5, leaderEpoch: 0, deleted: 4 },
+])("a share group's start offset counts only up to the end of its leader epoch: %j", async (shareState) => {
+  cluster.controller.elect(firstId, 0, { leader: 1 });
+  for (let i = 0; i < 2; i++) await produce(cluster.broker(1), { topicId: firstId });
+  cluster.controller.commit(waits);
+  expect(await startAfterRun({ groupError: ErrorCode.GROUP_ID_NOT_FOUND, shareState })).toBe(shareState.deleted);
+});
+
+test('a replica that does not lead keeps all records, even beyond retention.waits.max.bytes', async () => {
+  cluster.controller.commit(waits);
+  cluster.controller.elect(firstId, 0, { leader: -1 });
+  expect(await startAfterRun({ maxBytes: 1 })).toBe(0);
 });
 
 test('a retention run waits for a group that is added to the configuration during that run', async () => {
-  const start = startAfterRun(Promise.resolve());
+  const start = startAfterRun();
   cluster.controller.commit(waits);
   expect(await start).toBe(0);
 });
@@ -54,8 +88,8 @@ test('a retention run waits for a group that is added to the configuration durin
 test('the committed offset for a deleted topic does not apply to a recreated topic', async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   cluster.controller.commit(waits);
-  const start = startAfterRun(promise);
-  cluster.controller.commit({ type: 'removeTopic', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ' });
+  const start = startAfterRun({ responseReady: () => promise });
+  cluster.controller.commit({ type: 'removeTopic', topicId: firstId });
   await createAndFill('UUUUUUUUUUUUUUUUUUUUUQ');
   cluster.controller.commit(waits);
   resolve();
