@@ -1,5 +1,6 @@
 import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
+import { LeaderRecoveryState } from '../generated/records.ts';
 import { deltaFromEmpty, imageToRecords, snapshotValues } from '../image-records.ts';
 import { emptyMetadataImage, type MetadataImage } from '../image/metadata-image.ts';
 import type { MetadataRecord } from '../metadata-record.ts';
@@ -8,29 +9,37 @@ import { fullRecords, partitionRecord, randomHistory, sampleUuid } from '../test
 import { MetadataDelta } from './metadata-delta.ts';
 import { ReplayError } from './replay-error.ts';
 
+const otherId = 'b8tRS7h4TJ2Vt43Dp85v2A';
 const provenance = { offset: 100, epoch: 3 };
 
 /** Converts an image to plain data for comparison. */
 function plain(image: MetadataImage): unknown {
   return {
-    at: [image.offset, image.epoch],
+    ...image,
     features: new Map(image.features),
-    brokers: new Map(image.cluster.brokers),
-    controllers: new Map(image.cluster.controllers),
+    cluster: [new Map(image.cluster.brokers), new Map(image.cluster.controllers)],
     topics: [...image.topics].map((topic) => ({ ...topic, partitions: [...topic.partitions] })),
     names: new Map([...image.topics.byName].map(([name, topic]) => [name, topic.id])),
     configs: new Map(image.configs.byResource),
-    quotas: new Map(image.clientQuotas.entities),
-    nextProducerId: image.nextProducerId,
+    clientQuotas: new Map(image.clientQuotas.entities),
     scram: new Map(image.scram.credentials),
     acls: new Map(image.acls),
-    tokens: new Map(image.delegationTokens),
+    delegationTokens: new Map(image.delegationTokens),
+    remoteTopics: new Map(image.remoteTopics),
+    acceptedLosses: new Map(image.acceptedLosses),
   };
 }
 
 function replayAll(image: MetadataImage, records: Iterable<MetadataRecord>): MetadataImage {
   const delta = new MetadataDelta(image);
   for (const record of records) delta.replay(record);
+  return delta.apply(provenance);
+}
+
+function loadSnapshot(older: MetadataImage, snapshot: MetadataImage): MetadataImage {
+  const delta = new MetadataDelta(older, { isSnapshot: true });
+  for (const record of imageToRecords(snapshot)) delta.replay(record);
+  delta.finishSnapshot();
   return delta.apply(provenance);
 }
 
@@ -61,10 +70,7 @@ test.each(seeds)('a snapshot replaces an older image, and its delta lists only t
   const history = randomHistory(new SeededRandom(seed), 500);
   const old = replayAll(emptyMetadataImage, history.slice(0, 250));
   const snapshot = replayAll(emptyMetadataImage, history);
-  const delta = new MetadataDelta(old, { isSnapshot: true });
-  for (const record of imageToRecords(snapshot)) delta.replay(record);
-  delta.finishSnapshot();
-  expect(plain(delta.apply(provenance))).toEqual(plain(snapshot));
+  expect(plain(loadSnapshot(old, snapshot))).toEqual(plain(snapshot));
 
   const again = new MetadataDelta(snapshot, { isSnapshot: true });
   for (const record of imageToRecords(snapshot)) again.replay(record);
@@ -89,12 +95,81 @@ test.each([
   expect(image.topics.partition(sampleUuid, 0)?.deleted).toEqual(next);
 });
 
-test('a snapshot without a deletion removes that of the older image', () => {
-  const deletion = { type: 'deletedRecords', topicId: sampleUuid, partitionId: 0, offset: 5, leaderEpoch: 0 } as const;
-  const delta = new MetadataDelta(replayAll(withTopic(), [deletion]), { isSnapshot: true });
-  for (const record of imageToRecords(withTopic())) delta.replay(record);
-  delta.finishSnapshot();
-  expect(plain(delta.apply(provenance))).toEqual(plain(withTopic()));
+test.each([
+  fullRecords.registerBroker,
+  fullRecords.registerController,
+  fullRecords.config,
+  fullRecords.featureLevel,
+  { ...fullRecords.clientQuota, remove: false },
+  fullRecords.producerIds,
+  fullRecords.schemaIdFloor,
+  fullRecords.balancer,
+  fullRecords.accessControlEntry,
+  fullRecords.userScramCredential,
+  fullRecords.delegationToken,
+  fullRecords.deletedRecords,
+  fullRecords.remotePointer,
+  fullRecords.remoteOwner,
+  fullRecords.remoteCheckpoint,
+  fullRecords.remoteTopic,
+  fullRecords.acceptedLoss,
+])('a $type record lasts until a snapshot lacks it', (record) => {
+  const image = replayAll(withTopic(), [record]);
+  expect(plain(image)).not.toEqual(plain(withTopic()));
+  expect(plain(replayAll(image, []))).toEqual(plain(image));
+  expect(plain(loadSnapshot(withTopic(), image))).toEqual(plain(image));
+  expect(plain(loadSnapshot(image, withTopic()))).toEqual(plain(withTopic()));
+});
+
+test.each<[MetadataRecord, MetadataRecord]>([
+  [fullRecords.removeAccessControlEntry, fullRecords.accessControlEntry],
+  [{ ...fullRecords.removeUserScramCredential, mechanism: 2 }, fullRecords.userScramCredential],
+  [fullRecords.removeDelegationToken, fullRecords.delegationToken],
+  [fullRecords.unregisterBroker, { ...fullRecords.registerBroker, brokerEpoch: 77 }],
+  [fullRecords.unregisterController, fullRecords.registerController],
+  [{ ...fullRecords.config, value: null }, fullRecords.config],
+  [{ ...fullRecords.featureLevel, featureLevel: 0 }, fullRecords.featureLevel],
+  [fullRecords.clientQuota, { ...fullRecords.clientQuota, remove: false }],
+])('a $type record removes an entry of the same batch or an earlier one', (removal, entry) => {
+  expect(plain(replayAll(withTopic(), [entry, removal]))).toEqual(plain(withTopic()));
+  expect(plain(replayAll(replayAll(withTopic(), [entry]), [removal]))).toEqual(plain(withTopic()));
+});
+
+test.each([fullRecords.partitionChange, partitionRecord(sampleUuid, 1, { leader: 2 })])(
+  "a $type record keeps the partition's deletion and remote pointer",
+  (record) => {
+    const before = replayAll(withTopic(), [fullRecords.deletedRecords, fullRecords.remotePointer]);
+    const partition = replayAll(before, [record]).topics.partition(sampleUuid, 1);
+    expect(partition).toMatchObject({ leader: record.leader, deleted: { offset: 5 }, remote: { manifest: 'm' } });
+  },
+);
+
+test.each([
+  { topicName: 't', cleared: ['t'] },
+  { topicName: '', cleared: ['t', 'u'] },
+])('clearElr for "$topicName" clears the eligible leaders of $cleared, in a new epoch', ({ topicName, cleared }) => {
+  const before = replayAll(emptyMetadataImage, [
+    topic,
+    partitionRecord(sampleUuid, 0, { eligibleLeaderReplicas: [2] }),
+    { type: 'topic', name: 'u', topicId: otherId },
+    partitionRecord(otherId, 0, { lastKnownElr: [2] }),
+  ]);
+  const { topics } = replayAll(before, [{ type: 'clearElr', topicName }]);
+  const changed = ['t', 'u'].filter((name) => topics.get(name) !== before.topics.get(name));
+  expect(changed).toEqual(cleared);
+  for (const name of cleared)
+    expect(topics.get(name)?.partitions.get(0)).toMatchObject({ elr: [], lastKnownElr: [], partitionEpoch: 1 });
+});
+
+test('a partition remembers the leader epoch of its latest unclean election', () => {
+  const change = { type: 'partitionChange', topicId: sampleUuid, partitionId: 1 } as const;
+  const image = replayAll(withTopic(), [
+    { ...change, leader: 2, leaderRecoveryState: LeaderRecoveryState.RECOVERING },
+    { ...change, leaderRecoveryState: LeaderRecoveryState.RECOVERED },
+    { ...change, leader: 3 },
+  ]);
+  const partition = loadSnapshot(emptyMetadataImage, image).topics.partition(sampleUuid, 1);
+  expect(partition).toMatchObject({ leaderEpoch: 2, uncleanEpoch: 1 });
 });
 
 test('a partition change bumps the partition epoch, and also the leader epoch if it sets a leader', () => {
@@ -108,7 +183,7 @@ test('a partition change bumps the partition epoch, and also the leader epoch if
 });
 
 test('a new image shares its unchanged parts with the previous image', () => {
-  const before = replayAll(withTopic(), [{ type: 'topic', name: 'u', topicId: 'b8tRS7h4TJ2Vt43Dp85v2A' }]);
+  const before = replayAll(withTopic(), [{ type: 'topic', name: 'u', topicId: otherId }]);
   const after = replayAll(before, [{ type: 'partitionChange', topicId: sampleUuid, partitionId: 1, isr: [1] }]);
   expect(after.topics.get('u')).toBe(before.topics.get('u'));
   expect(after.topics.get('t')?.partitions.get(0)).toBe(before.topics.get('t')?.partitions.get(0));
@@ -117,22 +192,22 @@ test('a new image shares its unchanged parts with the previous image', () => {
   expect(replayAll(before, []).topics).toBe(before.topics);
 });
 
-test('deleting a topic deletes its configs, and its name can be reused', () => {
+test('deleting a topic deletes its configs and its backup state, and its name can be reused', () => {
   const config = { type: 'config', resourceType: 2, resourceName: 't', name: 'a', value: 'b' } as const;
-  const newId = 'b8tRS7h4TJ2Vt43Dp85v2A';
-  const before = replayAll(withTopic(), [config]);
+  const before = replayAll(withTopic(), [config, fullRecords.remoteTopic, fullRecords.acceptedLoss]);
   const after = replayAll(before, [
     { type: 'removeTopic', topicId: sampleUuid },
-    { type: 'topic', name: 't', topicId: newId },
+    { type: 'topic', name: 't', topicId: otherId },
   ]);
   expect(before.configs.topic('t').get('a')).toBe('b');
   expect(after.configs.topic('t').size).toBe(0);
-  expect(after.topics.get('t')?.id).toBe(newId);
+  expect(after.topics.get('t')?.id).toBe(otherId);
+  expect([after.remoteTopics.size, after.acceptedLosses.size]).toEqual([0, 0]);
   expect(after.topics.getById(sampleUuid)).toBeUndefined();
 });
 
 test('in a reassignment, remaining replicas keep their directories and new replicas are unassigned', () => {
-  const directories = [sampleUuid, 'b8tRS7h4TJ2Vt43Dp85v2A', sampleUuid];
+  const directories = [sampleUuid, otherId, sampleUuid];
   const image = replayAll(emptyMetadataImage, [topic, partitionRecord(sampleUuid, 0, { directories })]);
   const moved = replayAll(image, [{ type: 'partitionChange', topicId: sampleUuid, partitionId: 0, replicas: [2, 4] }]);
   expect(moved.topics.partition(sampleUuid, 0)?.directories).toEqual([directories[1], 'AAAAAAAAAAAAAAAAAAAAAA']);
@@ -140,9 +215,10 @@ test('in a reassignment, remaining replicas keep their directories and new repli
 
 test.each([
   ['a change to an unknown partition', { type: 'partitionChange', topicId: sampleUuid, partitionId: 7 }],
-  ['a partition of an unknown topic', partitionRecord('b8tRS7h4TJ2Vt43Dp85v2A', 0)],
-  ['the removal of an unknown topic', { type: 'removeTopic', topicId: 'b8tRS7h4TJ2Vt43Dp85v2A' }],
+  ['a partition of an unknown topic', partitionRecord(otherId, 0)],
+  ['the removal of an unknown topic', { type: 'removeTopic', topicId: otherId }],
   ['a change to an unknown broker', fullRecords.brokerRegistrationChange],
+  ['a topic with the ID of another', { ...topic, name: 'u' }],
   ['the removal of an unknown ACL', fullRecords.removeAccessControlEntry],
 ] as [string, MetadataRecord][])('%s is rejected', (_, record) => {
   const delta = new MetadataDelta(withTopic());
