@@ -1,9 +1,9 @@
-import { Chunks, crc32c, must, SeededRandom } from '@tidelog/base';
+import { Chunks, must, SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { buildBatch } from './batch-builder.ts';
 import { readBatchHeader } from './batch-header.ts';
 import { batchesOf } from './batches-of.ts';
-import { patchBatch, patchTimestamps, verifyCrc } from './patch-batch.ts';
+import { patchBatch, patchProducerId, patchTimestamps, shiftTimestamps, verifyCrc } from './patch-batch.ts';
 import { recordsOf } from './records-of.ts';
 import { splitAt, inPieces, randomBatch } from './testing/random-batches.ts';
 
@@ -91,11 +91,20 @@ test('patchTimestamps works across any chunk boundary and updates the CRC', () =
   }
 });
 
+test('shiftTimestamps and patchProducerId change only their fields and the CRC', () => {
+  const chunks = Chunks.of(Buffer.from(batch));
+  shiftTimestamps(chunks, whole, 500);
+  expect(verifyCrc(chunks, 0, must(readBatchHeader(chunks)))).toBe(true);
+  patchProducerId(chunks, whole, 7);
+  const header = must(readBatchHeader(chunks));
+  expect(header).toEqual({ ...whole, baseTimestamp: 1500, maxTimestamp: 3500, producerId: 7, crc: header.crc });
+  expect(verifyCrc(chunks, 0, header)).toBe(true);
+});
+
 test('the CRC covers exactly the bytes from the attributes to the end of the batch', () => {
   for (let at = 0; at < batch.length; at++) {
     const copy = Buffer.from(batch);
     copy[at] = (copy[at] as number) ^ 1;
-    const same = crc32c(copy.subarray(21)) === whole.crc;
-    expect(same).toBe(at < 21);
+    expect(verifyCrc(Chunks.of(copy), 0, whole)).toBe(at < 21);
   }
 });
