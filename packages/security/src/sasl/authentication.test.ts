@@ -307,6 +307,21 @@ test('a request on an expired session closes the connection', async () => {
   expect(running.log.warnings[0]).toContain('the SASL session expired and the client did not re-authenticate');
 });
 
+test('a session ends when its OAuth token or delegation token expires', async () => {
+  const { later, running } = await startWithClock({});
+  const byToken = { username: 'token', password: secret.hmacOf(tokenOfDora).toString('base64'), isToken: true };
+  for (const mechanism of [
+    bearerClient(async () => ({ value: 'good' })),
+    scramClient('SCRAM-SHA-512', byToken, world.random),
+  ]) {
+    const client = connection(running, mechanism);
+    await client.send(Heartbeat, beat);
+    later(60_000);
+    await errorOf(client.send(Heartbeat, beat));
+  }
+  expect(running.bench.started).toHaveLength(2);
+});
+
 test('a queued request does not start after the session has expired', async () => {
   const { later, running } = await startWithClock({ maxReauthMs: () => 60_000 });
   const client = running.connect();

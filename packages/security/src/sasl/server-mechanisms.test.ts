@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { clientFinal, clientFirst, readServerFirst } from './core/scram-client.ts';
 import type { ScramCredential } from './core/scram-messages.ts';
 import { saltedPassword, scramCredential, scramHashes } from './scram-hashes.ts';
-import { scramMechanism } from './server-mechanisms.ts';
+import { bearerMechanism, scramMechanism } from './server-mechanisms.ts';
 
 const name = 'SCRAM-SHA-256';
 const salting = { salt: Buffer.from('salt'), iterations: 4096 };
@@ -35,4 +35,24 @@ test('SCRAM fails if the user is deleted or the password changes during the exch
 test('SCRAM fails if the delegation token is removed during the exchange', async () => {
   expect(await authenticate(',tokenauth=true', known)).toBe('authenticated');
   expect(await authenticate(',tokenauth=true', undefined)).toBe('failed');
+});
+
+const bearer = bearerMechanism((token) =>
+  Promise.resolve(token === 'good' ? { user: 'alice', expiresAt: 1000 } : { rejected: 'invalid signature' }),
+);
+const bearerMessage = (token: string, authorizationId = ''): Buffer =>
+  Buffer.from(`n,${authorizationId},\x01auth=Bearer ${token}\x01\x01`);
+
+test.each([
+  ['', { principal: 'User:alice', expiresAt: 1000 }],
+  ['a=alice', { principal: 'User:alice' }],
+  ['a=admin', { kind: 'failed' }],
+])('OAUTHBEARER with the authorization ID "%s" returns %j', async (authorizationId, expected) => {
+  expect(await bearer.begin().respond(bearerMessage('good', authorizationId))).toMatchObject(expected);
+});
+
+test('OAUTHBEARER accepts no second token after a rejected one', async () => {
+  const exchange = bearer.begin();
+  expect(await exchange.respond(bearerMessage('forged'))).toMatchObject({ kind: 'challenge' });
+  expect(await exchange.respond(bearerMessage('good'))).toMatchObject({ kind: 'failed' });
 });
