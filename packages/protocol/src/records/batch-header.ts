@@ -16,8 +16,25 @@ import { codecOf, type Codec } from './compression/codec.ts';
 export const batchHeaderLength = 61;
 /** The size of the `baseOffset` and `batchLength` fields, which `batchLength` does not include. */
 export const batchLengthOverhead = 12;
+/** The byte position of each field in the header. */
+export const headerField = {
+  baseOffset: 0,
+  batchLength: 8,
+  partitionLeaderEpoch: 12,
+  magic: 16,
+  crc: 17,
+  attributes: 21,
+  lastOffsetDelta: 23,
+  baseTimestamp: 27,
+  maxTimestamp: 35,
+  producerId: 43,
+  producerEpoch: 51,
+  baseSequence: 53,
+  recordCount: 57,
+} as const;
+
 /** The position of the first byte that the CRC covers. */
-export const crcStart = 21;
+export const crcStart: number = headerField.attributes;
 
 export const attributeBits = {
   codec: 0x07,

@@ -6,7 +6,7 @@
  *   gap batch      has no records
  */
 import type { Chunks } from '@tidelog/base';
-import { batchHeaderLength, batchLengthOverhead, int32, type BatchHeader } from './batch-header.ts';
+import { batchHeaderLength, batchLengthOverhead, headerField, int32, type BatchHeader } from './batch-header.ts';
 import { writeBatchHeader } from './write-header.ts';
 
 /** At level 1 of this feature, a topic can set message.offset.gaps.enable. */
@@ -56,8 +56,7 @@ export function unusedOffsetsOf({ lastOffsetDelta, recordCount }: BatchHeader): 
   return lastOffsetDelta + 1 - recordCount;
 }
 
-const batchLengthAt = 8;
-const recordCountAt = 57;
+const { batchLength: batchLengthAt, recordCount: recordCountAt } = headerField;
 
 /** Returns true if any batch has no records. Every consumer fetch calls this, so it reads only two fields per batch. */
 export function hasEmptyBatch(batches: Chunks): boolean {

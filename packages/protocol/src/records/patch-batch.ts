@@ -4,7 +4,14 @@
  * chunk boundaries. A previously parsed `BatchHeader` keeps its old values.
  */
 import { assert, crc32cOf, type Chunks } from '@tidelog/base';
-import { attributeBits, batchHeaderLength, crcStart, type BatchHeader, type TimestampType } from './batch-header.ts';
+import {
+  attributeBits,
+  batchHeaderLength,
+  crcStart,
+  headerField,
+  type BatchHeader,
+  type TimestampType,
+} from './batch-header.ts';
 
 export interface BatchAssignment {
   readonly baseOffset: number;
@@ -31,10 +38,10 @@ export function patchBatch(bytes: Chunks, at: number, { baseOffset, partitionLea
   let start = at;
   for (const piece of bytes.pieces) {
     if (start < piece.length) {
-      if (start + 16 > piece.length) break;
+      if (start + headerField.magic > piece.length) break;
       piece.writeInt32BE(high, start);
       piece.writeUInt32BE(baseOffset >>> 0, start + 4);
-      piece.writeInt32BE(partitionLeaderEpoch, start + 12);
+      piece.writeInt32BE(partitionLeaderEpoch, start + headerField.partitionLeaderEpoch);
       return;
     }
     start -= piece.length;
@@ -44,7 +51,7 @@ export function patchBatch(bytes: Chunks, at: number, { baseOffset, partitionLea
   scratch.writeUInt32BE(baseOffset >>> 0, 4);
   scratch.writeInt32BE(partitionLeaderEpoch, 8);
   bytes.patch(at, scratch.subarray(0, 8));
-  bytes.patch(at + 12, scratch.subarray(8));
+  bytes.patch(at + headerField.partitionLeaderEpoch, scratch.subarray(8));
 }
 
 /** Sets the timestamp type and maximum timestamp in place, then updates the CRC and returns it. */
@@ -53,13 +60,13 @@ export function patchTimestamps(bytes: Chunks, at: number, header: BatchHeader, 
   const others = header.attributes & ~attributeBits.logAppendTime;
   const scratch = Buffer.alloc(8);
   scratch.writeInt16BE(timestampType === 'LogAppendTime' ? others | attributeBits.logAppendTime : others);
-  bytes.patch(at + 21, scratch.subarray(0, 2));
+  bytes.patch(at + headerField.attributes, scratch.subarray(0, 2));
   scratch.writeInt32BE(Math.floor(maxTimestamp / 0x1_0000_0000), 0);
   scratch.writeUInt32BE(maxTimestamp >>> 0, 4);
-  bytes.patch(at + 35, scratch);
+  bytes.patch(at + headerField.maxTimestamp, scratch);
   const crc = crc32cOf(bytes, at + crcStart, at + header.sizeInBytes);
   scratch.writeUInt32BE(crc);
-  bytes.patch(at + 17, scratch.subarray(0, 4));
+  bytes.patch(at + headerField.crc, scratch.subarray(0, 4));
   return crc;
 }
 
@@ -68,7 +75,7 @@ export function shiftTimestamps(bytes: Chunks, header: BatchHeader, byMs: number
   const { timestampType, baseTimestamp, maxTimestamp } = header;
   const scratch = Buffer.alloc(8);
   scratch.writeBigInt64BE(BigInt(baseTimestamp + byMs));
-  bytes.patch(27, scratch);
+  bytes.patch(headerField.baseTimestamp, scratch);
   patchTimestamps(bytes, 0, header, { timestampType, maxTimestamp: maxTimestamp + byMs });
 }
 
@@ -76,7 +83,7 @@ export function shiftTimestamps(bytes: Chunks, header: BatchHeader, byMs: number
 export function patchProducerId(bytes: Chunks, header: BatchHeader, producerId: number): void {
   const scratch = Buffer.alloc(8);
   scratch.writeBigInt64BE(BigInt(producerId));
-  bytes.patch(43, scratch);
+  bytes.patch(headerField.producerId, scratch);
   scratch.writeUInt32BE(crc32cOf(bytes, crcStart, header.sizeInBytes));
-  bytes.patch(17, scratch.subarray(0, 4));
+  bytes.patch(headerField.crc, scratch.subarray(0, 4));
 }

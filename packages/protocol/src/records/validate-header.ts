@@ -6,7 +6,7 @@
  * a batch corrupted in transit fails with CORRUPT_MESSAGE, which clients retry.
  */
 import { ErrorCode } from '../errors.ts';
-import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
+import { attributeBits, batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isGapBatch, maxOffsetsPerBatch, unusedOffsetsOf } from './offset-gaps.ts';
 
 export interface BatchError {
@@ -95,7 +95,7 @@ function validateAttributes(header: BatchHeader): BatchError | undefined {
   if (header.codec === 'unknown') {
     return {
       error: ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
-      detail: `unknown compression codec ${header.attributes & 7}`,
+      detail: `unknown compression codec ${header.attributes & attributeBits.codec}`,
     };
   }
   if (header.isControl) return invalid('clients cannot produce control batches');

@@ -7,7 +7,7 @@
  */
 import { Chunks, must, runSteps, type Steps } from '@tidelog/base';
 import { ErrorCode, ProtocolError } from '../errors.ts';
-import { batchHeaderLength, type BatchHeader } from './batch-header.ts';
+import { attributeBits, batchHeaderLength, type BatchHeader } from './batch-header.ts';
 import { isTooLarge } from './compression/compression-errors.ts';
 import { findZstdFramingError, findZstdSizeMismatch } from './compression/compression-zstd.ts';
 import { decompressInSteps } from './compression/compression.ts';
@@ -95,7 +95,10 @@ export function validateRecordsUpTo(
   const { codec } = header;
   if (codec === 'none') return validatePayload(batch, batchHeaderLength, header, options);
   if (codec === 'unknown')
-    return rejected(ErrorCode.UNSUPPORTED_COMPRESSION_TYPE, `unknown compression codec ${header.attributes & 7}`);
+    return rejected(
+      ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+      `unknown compression codec ${header.attributes & attributeBits.codec}`,
+    );
   const allowed = allowedBytes(options);
   if (allowed <= 0) return rejected(ErrorCode.KAFKA_STORAGE_ERROR, budgetExhausted);
   let payload: Buffer;
