@@ -4,6 +4,9 @@ import { idOf } from '../../../testing/group-harness.ts';
 import { encodeGroupRecord } from '../group-record-codec.ts';
 import { OffsetRecordReader } from './offset-record-codec.ts';
 
+/** A value ends with the number of tags, the tag, its size and the 16 bytes of the topic ID. */
+const tagsBytes = 19;
+
 function recordOf(name: string, topicId = idOf(name)) {
   const value = { offset: 5, leaderEpoch: 3, metadata: name, commitTimestamp: 9, expireTimestamp: -1, topicId };
   return { type: 'offset', groupId: name, topic: name, partition: 1, value } as const;
@@ -20,8 +23,7 @@ test('a name is not taken for a similar one in the previous record', () => {
 test('an unknown tagged field is not taken for the topic ID', () => {
   const { key, value } = encodeGroupRecord(recordOf('t'));
   const bytes = must(value);
-  // The value ends with the tag, its size and the 16 bytes of the ID.
-  bytes[bytes.length - 18] = 9;
+  bytes[bytes.length - tagsBytes + 1] = 9;
   expect(new OffsetRecordReader().read(key, bytes)).toEqual(recordOf('t', zeroUuid));
 });
 
@@ -30,4 +32,21 @@ test('a truncated key or value is rejected', () => {
   const reader = new OffsetRecordReader();
   for (const length of key.keys()) expect(() => reader.read(key.subarray(0, length), value)).toThrow(/./);
   for (const length of must(value).keys()) expect(() => reader.read(key, must(value).subarray(0, length))).toThrow(/./);
+});
+
+test.each([
+  ['group', 2],
+  ['topic', 5],
+])('a key with a null %s is rejected', (_, lengthAt) => {
+  const { key } = encodeGroupRecord(recordOf('t'));
+  key.writeInt16BE(-1, lengthAt);
+  expect(() => new OffsetRecordReader().read(key, null)).toThrow('invalid name length');
+});
+
+test('the topic ID is found beside an unknown tagged field', () => {
+  const { key, value } = encodeGroupRecord(recordOf('t'));
+  const unknownField = Buffer.of(9, 0);
+  const bytes = Buffer.concat([must(value), unknownField]);
+  bytes[must(value).length - tagsBytes] = 2;
+  expect(new OffsetRecordReader().read(key, bytes)).toEqual(recordOf('t'));
 });

@@ -8,8 +8,8 @@
  *           metadata is i16+bytes, or uvarint(n+1)+bytes from v4. v4 ends in tagged fields; tag 0 is the topic ID
  */
 import { Chunks, zeroUuid } from '@tidelog/base';
-import { OffsetCommitKey, OffsetCommitValue } from '@tidelog/protocol';
-import { decodeKey, prefixBytes } from '../../../runtime/core/record-format.ts';
+import { OffsetCommitValue } from '@tidelog/protocol';
+import { prefixBytes } from '../../../runtime/core/record-format.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 
 export const offsetRecordTypes: ReadonlySet<number> = new Set([0, 1]);
@@ -17,7 +17,7 @@ export const offsetRecordTypes: ReadonlySet<number> = new Set([0, 1]);
 export const offsetVersion = 4;
 
 /** Field sizes in bytes. `tagHeader` is the number of tags, the first tag and its size. */
-const sizeOf = { length: 2, partition: 4, timestamp: 8, tagHeader: 3, uuid: 16 } as const;
+const sizeOf = { length: 2, timestamp: 8, tagHeader: 3, uuid: 16 } as const;
 /** The positions of the fields that precede the first string of the key and of the value. */
 const keyAt = { groupLength: 2, group: 4 } as const;
 const valueAt = { offset: 2, leaderEpoch: 10, metadataLength: 14, metadata: 15 } as const;
@@ -33,11 +33,9 @@ export class OffsetRecordReader {
 
   /** Decodes a record of one of the `offsetRecordTypes`. Throws ProtocolError or RangeError if it is malformed. */
   read(key: Buffer, value: Buffer | null): OffsetRecord {
-    const groupLength = key.readInt16BE(keyAt.groupLength);
+    const groupLength = nameLengthAt(key, keyAt.groupLength);
     const topicAt = keyAt.group + groupLength + sizeOf.length;
-    const topicLength = groupLength < 0 ? -1 : key.readInt16BE(topicAt - sizeOf.length);
-    if (groupLength < 0 || topicLength < 0 || topicAt + topicLength + sizeOf.partition > key.length)
-      return slowKey(key, value);
+    const topicLength = nameLengthAt(key, topicAt - sizeOf.length);
     return {
       type: 'offset',
       groupId: this.#group.read(key, keyAt.group, groupLength),
@@ -78,9 +76,10 @@ function int64(bytes: Buffer, at: number): number {
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
 }
 
-function slowKey(key: Buffer, value: Buffer | null): OffsetRecord {
-  const { group, topic, partition } = decodeKey(OffsetCommitKey, key);
-  return { type: 'offset', groupId: group, topic, partition, value: value === null ? null : slowValue(value) };
+function nameLengthAt(key: Buffer, at: number): number {
+  const length = key.readInt16BE(at);
+  if (length < 0) throw new RangeError(`invalid name length ${length} in the key of an offset commit record`);
+  return length;
 }
 
 function slowValue(value: Buffer): CommittedOffset {
@@ -91,7 +90,7 @@ function slowValue(value: Buffer): CommittedOffset {
 
 /** Returns true if `wanted` occurs at position `at`. For short inputs, a loop is faster than Buffer.compare. */
 function isAt(bytes: Buffer, at: number, wanted: Buffer, length: number): boolean {
-  if (wanted.length !== length || at + length > bytes.length) return false;
+  if (wanted.length !== length) return false;
   for (let i = length - 1; i >= 0; i--) if (bytes[at + i] !== wanted[i]) return false;
   return true;
 }
