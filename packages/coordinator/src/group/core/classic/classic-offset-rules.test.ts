@@ -1,6 +1,6 @@
-import { ConsumerProtocolSubscription } from '@tidelog/protocol';
+import { ConsumerProtocolSubscription, GroupMetadataKey, GroupMetadataValue } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { valueOf } from '../../../runtime/core/record-format.ts';
+import { keyOf, valueOf } from '../../../runtime/core/record-format.ts';
 import { ClassicMembers, commitOffset, type CommitSpec } from '../../../testing/classic-members.ts';
 import { codeOf, GroupHarness } from '../../../testing/group-harness.ts';
 
@@ -67,4 +67,18 @@ test.each([
   harness.now += 8 * 86_400_000;
   harness.request((to) => ({ type: 'expire', to }));
   expect(['t', 'former'].filter((topic) => harness.core.offsets.get('g', topic, 0))).toEqual(expected);
+});
+
+test('the offsets of an empty group whose record has no timestamp, as before v2, age from their commit', () => {
+  const { harness, commit } = setUp();
+  commit();
+  const empty = { protocolType: 'consumer', generation: 2, protocol: null, leader: null, members: [] };
+  harness.log.push({ key: keyOf(GroupMetadataKey, { group: 'g' }), value: valueOf(GroupMetadataValue, empty, 1) });
+  harness.failOver();
+  const offsetsAfter = (ms: number): number => {
+    harness.now += ms;
+    harness.request((to) => ({ type: 'expire', to }));
+    return harness.core.offsets.size;
+  };
+  expect([offsetsAfter(7 * 86_400_000 - 1), offsetsAfter(1)]).toEqual([1, 0]);
 });

@@ -1,7 +1,8 @@
 import { zeroUuid } from '@tidelog/base';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
-import { commitOffset } from '../../../testing/classic-members.ts';
+import { commitOffset, fetchOffset } from '../../../testing/classic-members.ts';
+import { ConsumerMembers } from '../../../testing/consumer-members.ts';
 import { GroupHarness } from '../../../testing/group-harness.ts';
 
 const checkIntervalMs = 600_000;
@@ -30,6 +31,22 @@ test.each([
   harness.request((to) => ({ type: 'expire', to }));
   expect(harness.replayed().offsets.size).toBe(left);
   expect(harness.events.some(({ event }) => event === 'group-expired')).toBe(left === 0);
+});
+
+test('an offset outlasts its RetentionTimeMs while a member subscribes to its topic', () => {
+  const harness = withOffset(0);
+  new ConsumerMembers(harness).join('a', { topics: ['t'] });
+  harness.request((to) => ({ type: 'expire', to }));
+  expect(harness.core.offsets.size).toBe(1);
+});
+
+test('each offset of a topic expires on its own', () => {
+  const harness = withOffset();
+  harness.now += 60_000;
+  commitOffset(harness, { groupId: 'g', memberId: '', generationId: -1, partition: 1, offset: 9 });
+  harness.request((to) => ({ type: 'expire', to }));
+  expect([0, 1].map((partition) => fetchOffset(harness, { groupId: 'g', partition }))).toEqual([-1, 9]);
+  expect(harness.events).toMatchObject([{ event: 'group-expired', topic: 't' }]);
 });
 
 test('no offset expires while the group has an open transaction', () => {

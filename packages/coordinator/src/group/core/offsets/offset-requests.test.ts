@@ -2,6 +2,7 @@ import { zeroUuid } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { commitOffset, fetchOffset, type CommitSpec } from '../../../testing/classic-members.ts';
+import { ConsumerMembers } from '../../../testing/consumer-members.ts';
 import { GroupHarness, idOf } from '../../../testing/group-harness.ts';
 import type { FetchInput } from '../group-inputs.ts';
 import type { FetchResponseGroup } from './offset-requests.ts';
@@ -54,6 +55,12 @@ test.each([
   expect(fetch({ topics: [{ name: 't', topicId, partitions: [0] }] })).toMatchObject([
     { partitions: [{ committedOffset: 5 }] },
   ]);
+});
+
+test('a fenced member receives no offsets', () => {
+  const { harness, fetch } = setUp({});
+  new ConsumerMembers(harness).join('a', { topics: ['t'] });
+  expect(fetch({ memberId: 'zombie', memberEpoch: 1 })).toEqual([]);
 });
 
 test('a member of a deleted group cannot commit in a transaction', () => {

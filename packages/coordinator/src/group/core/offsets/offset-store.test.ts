@@ -33,6 +33,27 @@ test('a rollback restores the pending offset that a commit has superseded', () =
   expect([store.hasAny('g'), store.isUnstable('g', 't', 0)]).toEqual([false, true]);
 });
 
+test("a commit after the rollback of its group's removal is not lost", () => {
+  const timeline = new Timeline();
+  const store = new OffsetStore(timeline);
+  store.replay(recordOf(5));
+  const { position } = timeline;
+  store.replay({ ...recordOf(5), value: null });
+  store.forget('g');
+  store.replay(recordOf(6));
+  timeline.revertTo(position);
+  store.replay(recordOf(7));
+  expect(store.get('g', 't', 0)?.offset).toBe(7);
+});
+
+test('a tombstone in a transaction deletes nothing', () => {
+  const store = new OffsetStore(new Timeline());
+  store.replay(recordOf(5));
+  store.replay({ ...recordOf(5), value: null }, 7);
+  store.endTransaction(7, true);
+  expect(store.get('g', 't', 0)?.offset).toBe(5);
+});
+
 test('a commit needs the predicted memory, and a deletion frees it', () => {
   const store = new OffsetStore(new Timeline());
   const long = { metadata: 'x'.repeat(100) };
