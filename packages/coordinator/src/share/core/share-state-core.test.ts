@@ -1,4 +1,5 @@
 import { must } from '@tidelog/base';
+import { MetadataDelta } from '@tidelog/metadata';
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { EncodedRecord } from '../../runtime/core/shard-core.ts';
@@ -178,6 +179,22 @@ test('a new state epoch replaces the progress, but keeps former leaders fenced',
   shard.write({ leaderEpoch: 4, startOffset: 5, stateBatches: [accepted(7)] });
   shard.call('initialize', { stateEpoch: 3, startOffset: 1 });
   expect(shard.call('read')).toMatchObject({ stateEpoch: 3, leaderEpoch: 4, startOffset: 1, stateBatches: [] });
+});
+
+test('an offset that was altered in the current leader epoch is not truncated', () => {
+  const shard = new TestShard();
+  const delta = new MetadataDelta(shard.cluster.image);
+  delta.replay({ type: 'partitionChange', topicId: key.topicId, partitionId: 0, leader: 1 });
+  shard.cluster.image = delta.apply(shard.cluster.image);
+  shard.call('initialize', { stateEpoch: 3, startOffset: 9 });
+  const read = shard.call('read', { leaderEpoch: 1, expectedLeaderEpoch: 0, epochEndOffset: 4 });
+  expect(read).toMatchObject({ error: ErrorCode.NONE, startOffset: 9 });
+});
+
+test('a summary does not count released records as finished', () => {
+  const shard = new TestShard();
+  shard.write({ stateBatches: [{ ...accepted(0, 2), deliveryState: DeliveryState.AVAILABLE }, accepted(3)] });
+  expect(shard.call('summary').deliveryCompleteCount).toBe(1);
 });
 
 test('a duplicate initialization appends a record, so that it waits for the original to commit', () => {
