@@ -272,6 +272,21 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     sources: ['visible-batches.ts'],
     tests: ['visible-batches.test.ts'],
   },
+  'record-batches': {
+    folder: 'packages/protocol/src/records',
+    sources: ['{batch-header,batches-of,control-records,offset-gaps,patch-batch,validate-header,validate-records}.ts'],
+    tests: ['{batch-header,golden,hostile-records,offset-gaps,round-trip}.test.ts'],
+  },
+  'metadata-replay': {
+    folder: 'packages/metadata/src',
+    sources: ['delta', 'image-records.ts', 'metadata-loader.ts'],
+    tests: ['delta', 'metadata-loader.test.ts'],
+  },
+  'request-order': {
+    folder: 'packages/net/src',
+    sources: ['inbound/pipeline.ts', 'outbound/batch-sender.ts'],
+    tests: ['inbound/{kafka-listener,long-requests,pipeline}.test.ts', 'outbound/batch-sender.test.ts'],
+  },
   'share-partitions': {
     folder: 'packages/broker/src/share/core',
     sources: ['!(waiting-limit).ts'],
@@ -281,7 +296,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'group-offsets': {
     folder: 'packages/coordinator/src/group/core',
     sources: ['offsets', '*/*-offset-rules.ts'],
-    tests: ['offsets/offset-*.test.ts', '*/*-offset-rules.test.ts', 'offsets/offsets.test.ts'],
+    tests: ['offsets', '*/*-offset-rules.test.ts', 'group-limits.test.ts'],
   },
   'coordinator-runtime': {
     folder: 'packages/coordinator/src/runtime',
@@ -309,6 +324,11 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages/controller/src/core',
     sources: ['decisions/delete-topics.ts', 'topics/{job-queue,offset-gap,schema-registry,tiering}-rules.ts'],
     tests: ['decisions/delete-topics.test.ts', 'topics/*-rules.test.ts'],
+  },
+  'cluster-settings': {
+    folder: 'packages/controller/src/core',
+    sources: ['config-changes.ts', 'decisions/{alter-configs,update-features}.ts'],
+    tests: ['decisions/{alter-configs,cluster-settings}.test.ts', 'topics'],
   },
   'transaction-markers': {
     folder: 'packages/coordinator/src/transaction',
@@ -351,9 +371,11 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages/coordinator/src/group/core',
     sources: [
       'group-{core,record-codec}.ts',
-      'consumer/{consumer-groups,classic-bridge,migration,range-assignor,uniform-assignor}.ts',
+      'consumer/{consumer-groups,consumer-members,classic-bridge,migration,range-assignor,uniform-assignor}.ts',
+      'classic/classic-group.ts',
+      'modern/member-sessions.ts',
     ],
-    tests: ['consumer', 'modern', 'classic/classic.test.ts', 'offsets'],
+    tests: ['consumer', 'modern', 'classic/!(*-random).test.ts', 'offsets', 'group-limits.test.ts'],
   },
   'controller-writes': {
     folder: 'packages/controller/src',
@@ -362,7 +384,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'write-queue.ts',
       'core/{controller-state,broker-sessions,partition-index,new-partition}.ts',
     ],
-    tests: ['controller.test.ts', 'write-queue.test.ts', 'core/decisions/nodes'],
+    tests: ['controller.test.ts', 'write-queue.test.ts', 'core/decisions/nodes', 'core/decisions/create-*.test.ts'],
   },
   'broker-replicas': {
     folder: 'packages/broker/src/replication',
@@ -375,6 +397,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'produce{,-admission,-checks}.ts',
       '{batch-validator,conditional-append,keyed-queues,pending-produce,rejected-batches}.ts',
     ],
+    tests: ['*.test.ts', '../api/denied-requests.test.ts'],
   },
   'broker-fetch': {
     folder: 'packages/broker/src/fetch',
@@ -382,19 +405,21 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'fetch{,-partition,-response,-session}.ts',
       '{partition-reader,open-fetch,remote-reads,list-offsets,offset-for-leader-epoch,offset-gaps}.ts',
     ],
+    tests: ['*.test.ts', '../api/denied-requests.test.ts', '../replication/lost-segment.test.ts'],
   },
   'broker-deletion': {
     folder: 'packages/broker/src',
     sources: ['api/admin/delete-records.ts', 'retention/group-retention.ts'],
-    tests: ['api/admin/delete-records.test.ts', 'retention'],
+    tests: ['api/admin/delete-records.test.ts', 'api/denied-requests.test.ts', 'retention'],
   },
   'broker-transactions': {
     folder: 'packages/broker/src',
     sources: [
       'coordination',
-      'api/transactions/{txn-offset-commit,write-txn-markers}.ts',
+      'api/transactions/{add-*,end-txn,init-producer-id,txn-offset-commit,write-txn-markers}.ts',
       'api/groups/offset-{commit,fetch}.ts',
     ],
+    tests: ['coordination/*transaction*.test.ts', 'api/{groups,transactions}', 'api/denied-requests.test.ts'],
   },
   'share-delivery': {
     folder: 'packages/broker/src/share',
@@ -466,6 +491,14 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'security/src/sasl/core/{oauthbearer,plain,scram-*}.ts',
     ],
   },
+  'controller-access': {
+    folder: 'packages/controller/src',
+    sources: [
+      'api/{delegation-tokens,envelope}.ts',
+      'core/decisions/security/{alter-user-scram-credentials,create-acls,delegation-tokens,delete-acls}.ts',
+    ],
+    tests: ['api', 'controller.test.ts', 'core/decisions/security'],
+  },
   registry: {
     folder: 'packages/registry/src',
     sources: ['core/{decisions,registry-state}.ts', 'registry-log.ts'],
@@ -476,6 +509,17 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     sources: ['cluster/core', 'configs/core', 'records/core/dead-letters.ts'],
   },
   // Mostly integration tests and the simulator guard the following groups.
+  'broker-access': {
+    folder: 'packages/broker/src',
+    sources: [
+      'api/groups/{consumer-groups,group-admin,heartbeat-check}.ts',
+      'api/share-groups/share-group-offsets.ts',
+      'api/share-state',
+      'forwarding',
+      'groups/group-authorization.ts',
+    ],
+    tests: ['api/denied-requests.test.ts', 'api/{groups,transactions}', 'forwarding', 'share/share-state-sync.test.ts'],
+  },
   'queue-requests': {
     folder: 'packages/queues/src',
     sources: ['job-delivery.ts', 'queue-{handlers,log,manager,partition,request}.ts'],

@@ -1,5 +1,5 @@
 /**
- * The ACLs that each broker API requires, used as the expected values in api/access.test.ts. All resources in a request
+ * The ACLs that each broker API requires, the expected values of scenarios/access.test.ts. All resources in a request
  * share one name, whatever their type.
  */
 import { batchOf } from '@tidelog/broker/testing';
