@@ -302,10 +302,10 @@ export class Controller {
   }
 
   *#commit<Response>(
-    { records, response, divisible, triggers = [] }: Decision<Response>,
+    { records, response, divisible = false, triggers = [] }: Decision<Response>,
     reject: Reject<Response>,
   ): Steps<Response | Promise<Response>> {
-    if (!(yield* this.#append(records, divisible === true))) {
+    if (!(yield* this.#append(records, { divisible }))) {
       return this.isActive
         ? reject(
             ErrorCode.POLICY_VIOLATION,
@@ -356,7 +356,7 @@ export class Controller {
    * Appends the records. Returns false if leadership was lost or the batch is too large. In the second case, `isActive`
    * stays true.
    */
-  *#append(records: readonly MetadataRecord[], divisible: boolean): Steps<boolean> {
+  *#append(records: readonly MetadataRecord[], { divisible }: { readonly divisible: boolean }): Steps<boolean> {
     const size = divisible ? recordsPerBatch : records.length;
     for (let at = 0; at < records.length; at += size) {
       if (!(yield* this.#appendBatch(records.length <= size ? records : records.slice(at, at + size)))) return false;
@@ -447,7 +447,7 @@ export class Controller {
       this.#sessions.expect({ brokerId: id, brokerEpoch }, now);
       void this.#probes.probe(id);
     }
-    runSteps(this.#append(decideBootstrap({ image, settings }, { records: bootstrapRecords }), false));
+    runSteps(this.#append(decideBootstrap({ image, settings }, { records: bootstrapRecords }), { divisible: false }));
     this.#periodic.submit({ kind: 'activated' });
   }
 
@@ -470,7 +470,7 @@ export class Controller {
     const context = this.#context();
     const decision = work === 'moveReplicas' ? must(this.#balancer).decide(context) : decidePeriodic(work, context);
     const { records, unfinished, notice, events = [] } = decision;
-    runSteps(this.#append(records, true));
+    runSteps(this.#append(records, { divisible: true }));
     if (records.length >= changesPerBatch) this.#pauseUntilCommitted();
     if (notice !== undefined && work === 'removeExpiredTokens') this.#options.logger.warn({}, notice);
     else if (notice !== undefined) logEvent(this.#options.logger, { event: 'self-healing', message: notice });
@@ -524,7 +524,7 @@ export class Controller {
       const stale = decideFenceStaleBroker({ ...this.#context(), now });
       if (stale === undefined) return;
       const { brokerId, reason, records, unfinished } = stale;
-      runSteps(this.#append(records, true));
+      runSteps(this.#append(records, { divisible: true }));
       if (unfinished) {
         if (clock.monotonic() - startedAt >= slowBatchMs) this.#pauseUntilCommitted();
         // Continue after waiting heartbeats, but before the next client write.

@@ -37,6 +37,8 @@ export const checkpointWaitMs = 5000;
 
 /** A search can read 1 GiB, so it may take this multiple of request.timeout.ms. */
 const searchTimeoutFactor = 4;
+/** The part of socket.request.max.elements that is reserved for each item of a request. */
+const elementsPerItem = 8;
 
 /** Sends the query to every coordinator. Rejects if one is unavailable. */
 export async function resolveTransactions<T extends TransactionIdentity>(
@@ -44,7 +46,7 @@ export async function resolveTransactions<T extends TransactionIdentity>(
   query: Query<T>,
 ): Promise<Resolution<T>> {
   const { skipsDeleted = false } = query;
-  const maxItems = Math.floor(settings.current['socket.request.max.elements'] / 8);
+  const maxItems = Math.floor(settings.current['socket.request.max.elements'] / elementsPerItem);
   // After a restore, a partition of the coordinators is empty until it gets its first leader.
   const shards = [...(replicas.image.topics.get(transactionTopic)?.partitions ?? [])].filter(
     ([, { leader, partitionEpoch }]) => leader >= 0 || partitionEpoch > 0,

@@ -21,6 +21,7 @@ export const offsetForLeaderEpoch = handler(OffsetForLeaderEpoch, [2, 4], handle
 
 /** The replica ID of a debugging consumer, which may also query followers. A regular consumer uses -1. */
 const debugConsumer = -2;
+const replicaIdSince = 3;
 
 function handleOffsetForLeaderEpoch(
   { replicas, authorizer }: OffsetForLeaderEpochDeps,
@@ -30,7 +31,7 @@ function handleOffsetForLeaderEpoch(
   const isReplica =
     request.replicaId >= 0 && authorizer.authorize(context, 'CLUSTER_ACTION', clusterResource, 'filter');
   if (isReplica) context.exemptFromQuotas();
-  const leaderOnly = request.replicaId !== debugConsumer || context.apiVersion < 3;
+  const leaderOnly = request.replicaId !== debugConsumer || context.apiVersion < replicaIdSince;
   const topics = lazyList(request.topics, ({ topic, partitions }) => {
     const isAllowed = isReplica || authorizer.authorize(context, 'DESCRIBE', { type: 'TOPIC', name: topic });
     return {

@@ -4,6 +4,7 @@
  * or its leader no longer waits for it. PartitionCore guarantees at most one pending proposal per partition (KIP-497).
  */
 import type { Counter, Logger, Metrics, Millis, World } from '@tidelog/base';
+import { LeaderRecoveryState } from '@tidelog/metadata';
 import { BatchSender, type ControllerChannel } from '@tidelog/net';
 import { AlterPartition, ErrorCode, errorName, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import type { IsrProposal } from './core/partition-events.ts';
@@ -137,7 +138,7 @@ function topicsOf(batch: readonly IsrChange[]): EncodeOf<(typeof AlterPartition)
       partitionIndex: replica.partition,
       leaderEpoch: proposal.leaderEpoch,
       newIsrWithEpochs: proposal.isr,
-      leaderRecoveryState: proposal.recovering ? 1 : 0,
+      leaderRecoveryState: proposal.recovering ? LeaderRecoveryState.RECOVERING : LeaderRecoveryState.RECOVERED,
       partitionEpoch: proposal.partitionEpoch,
     })),
   }));

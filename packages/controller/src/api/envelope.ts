@@ -60,6 +60,9 @@ const neverRetried: ReadonlySet<string> = new Set(['AddRaftVoter', 'RemoveRaftVo
 const requestMinBytes = 8;
 /** The size of the response's length prefix, which is omitted inside an envelope. */
 const lengthBytes = 4;
+const versionBytes = 2;
+const ipv4Bytes = 4;
+const ipv6Bytes = 16;
 
 const envelope = handler(
   Envelope,
@@ -157,9 +160,10 @@ function dispatch(
 
 /** Decodes a versioned DefaultPrincipalData into a principal such as `User:alice`. Returns undefined if malformed. */
 function userOf(bytes: Buffer | null): Sender['user'] | undefined {
-  if (bytes === null || bytes.length < 2) return undefined;
+  if (bytes === null || bytes.length < versionBytes) return undefined;
   try {
-    const { type, name, tokenAuthenticated } = DefaultPrincipalData.decode(Chunks.of(bytes), bytes.readInt16BE(0), 2);
+    const version = bytes.readInt16BE(0);
+    const { type, name, tokenAuthenticated } = DefaultPrincipalData.decode(Chunks.of(bytes), version, versionBytes);
     return { principal: `${type}:${name}`, isByToken: tokenAuthenticated };
   } catch (error) {
     if (error instanceof ProtocolError || error instanceof RangeError) return undefined;
@@ -169,8 +173,8 @@ function userOf(bytes: Buffer | null): Sender['user'] | undefined {
 
 /** Formats a 4-byte IPv4 or 16-byte IPv6 address. Returns undefined for any other length. */
 function addressOf(bytes: Buffer): string | undefined {
-  if (bytes.length === 4) return bytes.join('.');
-  if (bytes.length !== 16) return undefined;
-  const groups = Array.from({ length: 8 }, (_, group) => bytes.readUInt16BE(group * 2).toString(16));
+  if (bytes.length === ipv4Bytes) return bytes.join('.');
+  if (bytes.length !== ipv6Bytes) return undefined;
+  const groups = Array.from({ length: ipv6Bytes / 2 }, (_, group) => bytes.readUInt16BE(group * 2).toString(16));
   return groups.join(':');
 }

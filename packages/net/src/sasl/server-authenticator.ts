@@ -44,6 +44,9 @@ export interface SaslServerAuthenticatorOptions {
 type HandshakeResponse = ResponseInputOf<typeof SaslHandshake>;
 type AuthenticateResponse = ResponseInputOf<typeof SaslAuthenticate>;
 
+const apiKeyBytes = 2;
+/** The API key, the version and the correlation ID. */
+const minRequestBytes = 8;
 const noBytes = Buffer.alloc(0);
 /** Client-supplied names are truncated to this length to keep log lines readable. */
 const loggedNameMaxLength = 100;
@@ -81,15 +84,15 @@ export class SaslServerAuthenticator implements PendingAuthentication {
   admit(frame: Chunks, now: Millis): Chunks {
     const request = this.#usesRawTokens && this.#exchange !== undefined ? toSaslRequest(frame) : frame;
     const { maxReceiveBytes } = this.#options.sasl;
-    if (frame.byteLength > maxReceiveBytes && request.contiguous(0, 2).readInt16BE(0) === SaslAuthenticate.key) {
+    if (frame.byteLength > maxReceiveBytes && apiKeyOf(request) === SaslAuthenticate.key) {
       const detail = `SaslAuthenticate request of ${frame.byteLength} bytes exceeds ${maxReceiveBytes} bytes`;
       throw new RejectedRequestError('authentication', `${detail} (sasl.server.max.receive.size)`);
     }
     if (this.#state.isAuthenticated(now)) return request;
     const rejection =
-      request.byteLength < 8
+      request.byteLength < minRequestBytes
         ? 'the client sent a frame that is too short to be a request'
-        : this.#state.rejectionOf(request.contiguous(0, 2).readInt16BE(0), now);
+        : this.#state.rejectionOf(apiKeyOf(request), now);
     if (rejection === undefined) return request;
     throw new RejectedRequestError('authentication', rejection);
   }
@@ -187,6 +190,10 @@ export class SaslServerAuthenticator implements PendingAuthentication {
       `SASL authentication failed: ${detail}`,
     );
   }
+}
+
+function apiKeyOf(request: Chunks): number {
+  return request.contiguous(0, apiKeyBytes).readInt16BE(0);
 }
 
 function shown(text: string): string {

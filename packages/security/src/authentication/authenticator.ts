@@ -37,6 +37,7 @@ interface Session {
 }
 
 const anonymous: Caller = { principal: 'User:ANONYMOUS', credential: 'none', isValid: () => true };
+const sessionTokenBytes = 32;
 const sessionLifetimeMs: Millis = 8 * 3_600_000;
 /** When a principal with this many sessions signs in again, its oldest session ends. */
 const maxSessionsPerPrincipal = 20;
@@ -85,8 +86,9 @@ export class Authenticator {
     const { principal } = user;
     for (const [token, session] of this.#sessions) if (!session.isValid()) this.#sessions.delete(token);
     const own = [...this.#sessions].filter(([, session]) => session.principal === principal);
-    for (const [token] of own.slice(0, 1 - maxSessionsPerPrincipal)) this.#sessions.delete(token);
-    const token = random.bytes(32).toString('base64url');
+    const surplus = Math.max(0, own.length + 1 - maxSessionsPerPrincipal);
+    for (const [token] of own.slice(0, surplus)) this.#sessions.delete(token);
+    const token = random.bytes(sessionTokenBytes).toString('base64url');
     const endsAt = clock.monotonic() + sessionLifetimeMs;
     const isValid = (): boolean => this.#sessions.has(token) && clock.monotonic() < endsAt && user.isValid();
     this.#sessions.set(token, { principal, isValid });

@@ -13,6 +13,7 @@ export interface TokenId {
 }
 
 const hmacBytes = 64;
+const saltBytes = 16;
 
 export class TokenSecret {
   readonly #key: string;
@@ -49,7 +50,7 @@ export class TokenSecret {
   }
 
   #deriveCredential(token: TokenId, mechanism: ScramMechanism): Promise<ScramCredential> {
-    const salt = createHmac('sha256', this.#key).update(`salt ${token.tokenId}`).digest().subarray(0, 16);
+    const salt = createHmac('sha256', this.#key).update(`salt ${token.tokenId}`).digest().subarray(0, saltBytes);
     const password = this.hmacOf(token).toString('base64');
     return scramCredential(mechanism, password, { salt, iterations: storedIterations.min });
   }

@@ -15,6 +15,8 @@ import type { ScramCredential, ScramHash, ScramMechanism } from './core/scram-me
 import { ScramServer, tokenIdOf, type ScramUsers } from './core/scram-server.ts';
 import { scramHashes } from './scram-hashes.ts';
 
+const nonceBytes = 18;
+
 export function plainMechanism(passwordOf: (user: string) => string | undefined): ServerMechanism {
   const users = { passwordOf, isSame: isSameSecret };
   return { name: 'PLAIN', begin: () => ({ respond: (message) => checkPlain(users, message) }) };
@@ -75,7 +77,8 @@ class ScramExchange implements ServerExchange {
   }
 
   #begin(message: Buffer, users: ScramUsers): ServerStep {
-    this.#server = new ScramServer(this.#hash, users, this.#options.random.bytes(18).toString('base64url'));
+    const nonce = this.#options.random.bytes(nonceBytes).toString('base64url');
+    this.#server = new ScramServer(this.#hash, users, nonce);
     return this.#server.respond(message);
   }
 

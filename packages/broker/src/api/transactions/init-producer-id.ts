@@ -39,8 +39,8 @@ async function handleInitProducerId(
     authorizer.authorize(context, 'IDEMPOTENT_WRITE', clusterResource, 'filter') ||
     authorizer.authorizeAny(context, 'WRITE', 'TOPIC');
   if (!isAllowed) return failed(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
-  // The ID and epoch must both be set or both be -1 (KIP-360). An idempotent producer gets a new ID either way.
-  if ((request.producerId === -1) !== (request.producerEpoch === -1)) return failed(ErrorCode.INVALID_REQUEST);
+  // An idempotent producer gets a new ID even if it has one.
+  if (hasPartialIdentity(request)) return failed(ErrorCode.INVALID_REQUEST);
   const producerId = await producerIds.generate(maxWaitMs);
   if (producerId === undefined) return failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch: 0 };
@@ -57,10 +57,15 @@ async function initTransactional(
   if (!authorizeTransaction(authorizer, context, { operation: 'WRITE', transactionalId })) {
     return failed(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
   }
-  if ((producerId === -1) !== (producerEpoch === -1)) return failed(ErrorCode.INVALID_REQUEST);
+  if (hasPartialIdentity(request)) return failed(ErrorCode.INVALID_REQUEST);
   const client = { principal: context.principal, host: context.remoteAddress, clientId: context.clientId };
   const result = await transactions.init({ transactionalId, timeoutMs, producerId, producerEpoch, client });
   return { ...result, errorCode: compatibleError(result.errorCode, context.apiVersion >= fencedSince) };
+}
+
+/** The ID and epoch must both be set or both be -1 (KIP-360). */
+function hasPartialIdentity({ producerId, producerEpoch }: Request): boolean {
+  return (producerId === -1) !== (producerEpoch === -1);
 }
 
 function failed(errorCode: ErrorCode): Response {
