@@ -346,7 +346,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'classic-groups': {
     folder: 'packages/coordinator/src/group/core/classic',
     sources: ['classic-{join,membership,rebalance,records,groups}.ts'],
-    tests: ['classic.test.ts'],
+    tests: ['!(*-random).test.ts', '../group-events.test.ts', '../offsets/offsets.test.ts'],
   },
   'share-groups': {
     folder: 'packages/coordinator/src/group',

@@ -518,3 +518,146 @@ test('the members of a full group can rejoin', () => {
     'GROUP_MAX_SIZE_REACHED',
   ]);
 });
+
+/** Sends a's heartbeats for `ms`, and returns whether the member is still in the group. */
+function remainsAfter(group: ClassicMembers, ms: number, memberId: string): boolean | undefined {
+  for (let left = ms; left > 0; left -= 1000) {
+    group.heartbeat('a');
+    group.harness.wait(Math.min(left, 1000));
+  }
+  return group.harness.core.groups.get('g')?.members.has(memberId);
+}
+
+test.each<[string, string, (group: ClassicMembers) => unknown]>([
+  ['its JoinGroup response', 'b-2', () => undefined],
+  [
+    'a failed SyncGroup',
+    'b-2',
+    (group) => {
+      group.sync('b');
+      remainsAfter(group, 5000, 'b-2');
+      group.join('c');
+    },
+  ],
+  [
+    'a failover',
+    'b-2',
+    (group) => {
+      group.sync('a');
+      group.harness.failOver();
+    },
+  ],
+  [
+    'it has replaced another',
+    'b-3',
+    (group) => {
+      group.sync('a');
+      group.join('next', { instanceId: 'b' });
+    },
+  ],
+  [
+    'a failed replacement',
+    'b-2',
+    (group) => {
+      group.sync('a');
+      group.harness.holds = true;
+      group.join('next', { instanceId: 'b' });
+      group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+    },
+  ],
+])('a member that is silent after %s is removed at its session timeout', (_, memberId, prepare) => {
+  const group = joinedPair();
+  prepare(group);
+  expect([remainsAfter(group, 9999, memberId), remainsAfter(group, 1, memberId)]).toEqual([true, false]);
+});
+
+test('a new member waits at most five minutes for its JoinGroup response', () => {
+  const group = stablePair();
+  group.join('c', { rebalanceTimeoutMs: 600_000 });
+  expect([remainsAfter(group, 299_999, 'c-3'), remainsAfter(group, 1, 'c-3')]).toEqual([true, false]);
+});
+
+test.each([
+  { rebalanceTimeoutMs: 70_000, waitMs: 70_000 },
+  { rebalanceTimeoutMs: -1, waitMs: 80_000 },
+])('after a rejoin with the rebalance timeout $rebalanceTimeoutMs, the others have $waitMs ms', (timeouts) => {
+  const group = stablePair();
+  group.join('b', { ...timeouts, sessionTimeoutMs: 80_000, metadata: 'changed' });
+  expect([remainsAfter(group, timeouts.waitMs - 1, 'a-1'), remainsAfter(group, 1, 'a-1')]).toEqual([true, false]);
+});
+
+test('the members keep their rebalance timeout after a failover', () => {
+  const group = stablePair();
+  group.harness.failOver();
+  group.leave('b');
+  expect([remainsAfter(group, 59_999, 'a-1'), remainsAfter(group, 1, 'a-1')]).toEqual([true, false]);
+});
+
+test('a leader that sends no assignment is removed, and the waiting members rejoin', () => {
+  const group = joinedPair();
+  group.sync('b');
+  expect(remainsAfter(group, 60_000, 'a-1')).toBe(false);
+  expect([group.syncResult('b'), group.join('b')]).toEqual([
+    'REBALANCE_IN_PROGRESS',
+    'generation 2 of range, leads b-2',
+  ]);
+});
+
+test('a pending member ID delays the rebalance until its session timeout', () => {
+  const group = stablePair();
+  group.join('c', { apiVersion: 4 });
+  for (const name of ['a', 'b']) group.join(name);
+  group.harness.wait(9999);
+  expect(group.join('c', { apiVersion: 4 })).toBe('generation 2 of range, follows a-1');
+});
+
+test("the leader receives a member's new subscription, and the rebalance ends as soon as all have rejoined", () => {
+  const group = stablePair();
+  group.leave('b');
+  group.join('a');
+  expect(group.join('a', { metadata: 'changed' })).toBe('generation 3 of range, leads a-1');
+  expect(group.joining.get('a')?.response?.members).toMatchObject([{ metadata: Buffer.from('changed') }]);
+});
+
+test('a replacement starts a rebalance if the leader may be assigning partitions to its predecessor', () => {
+  const group = joinedPair();
+  expect([group.join('next', { instanceId: 'b' }), group.state]).toEqual(['pending', 'PreparingRebalance']);
+});
+
+test("a replacement starts a rebalance if it changes the group's protocol", () => {
+  const group = members();
+  group.join('a', { instanceId: 'A' });
+  group.harness.wait(3000);
+  group.joinResult('a');
+  group.sync('a');
+  expect(group.join('next', { instanceId: 'A', protocols: ['sticky', 'range'] })).toBe(
+    'generation 2 of sticky, leads A-2',
+  );
+});
+
+test('a failed replacement does not restore a member that has since been removed', () => {
+  const group = staticPair();
+  group.harness.holds = true;
+  group.join('next', { instanceId: 'B' });
+  group.ids.set('next', { memberId: 'B-3', generationId: 1 });
+  group.leave('next');
+  group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  expect(group.heartbeat('b', 'B')).toBe('UNKNOWN_MEMBER_ID');
+});
+
+test.each([false, true])('a deleted group stays deleted (loaded from the log: %s)', (isLoaded) => {
+  const group = stablePair();
+  for (const name of ['a', 'b']) group.leave(name);
+  if (isLoaded) group.harness.failOver();
+  group.harness.request((to) => ({ type: 'deleteGroup', groupId: 'g', to }));
+  expect(group.state).toBe('none');
+  group.harness.failOver();
+  expect(group.state).toBe('none');
+});
+
+test('a JoinGroup that has its response does not get another when the coordinator moves', () => {
+  const group = staticPair();
+  const result = group.join('next', { instanceId: 'B' });
+  group.harness.failOver();
+  expect(group.joinResult('next')).toBe(result);
+});
