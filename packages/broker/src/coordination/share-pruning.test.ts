@@ -12,7 +12,8 @@ test.each([
 ])('if %s during a pruning, the share state starts at offset %d', async (change, logStartOffset) => {
   const virtual = await VirtualBroker.start();
   const { world, broker, standalone } = virtual;
-  let backedUpOffset = 0;
+  // The backup has the initialization, but not the snapshot that replaces it.
+  let backedUpOffset = 1;
   broker.shareState.coordinator.close();
   const coordinator = new ShareCoordinator({
     world,
@@ -36,6 +37,7 @@ test.each([
   if (change === 'the snapshot times out')
     standalone.commit({ type: 'partitionChange', topicId: state.topicId, partitionId: 0, isr: [1, 2] });
   await virtual.settle(1000);
+  expect(state.logStartOffset).toBe(0);
   if (change === 'the leader epoch changes') await virtual.elect(state, 1);
   if (change === 'the replica is closed') state.close();
   backedUpOffset = Infinity;
