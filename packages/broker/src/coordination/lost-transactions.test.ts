@@ -30,7 +30,8 @@ function setUp(respond: (request: Request, brokerId: number) => object = () => (
 test('each coordinator aborts the transactions of the lost partitions before it is searched', async () => {
   const steps: string[] = [];
   const { deps } = setUp(({ coordinatorPartitions, lostPartitions }, brokerId) => {
-    steps.push(`broker ${brokerId} ${lostPartitions.length > 0 ? 'aborts in' : 'searches'} ${coordinatorPartitions}`);
+    const action = lostPartitions.length > 0 ? 'aborts in' : 'searches';
+    steps.push(`broker ${brokerId} ${action} ${coordinatorPartitions.join()}`);
     return {};
   });
   await resolveTransactions(deps, { transactions: [transactionOf(7)], lostPartitions: [{ topic: 't', partition: 0 }] });

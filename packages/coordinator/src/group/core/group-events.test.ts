@@ -35,6 +35,25 @@ test.each([
   expect(events.at(-1)).toMatchObject({ event: 'member-removed', reason: expect.stringContaining('session timeout') });
 });
 
+test('a classic group reports the first cause and the end of each rebalance', () => {
+  const harness = new GroupHarness();
+  const group = new ClassicMembers(harness);
+  const takeEvents = () => harness.events.splice(0).map(({ event }) => event);
+  for (const name of ['a', 'b']) group.join(name, { instanceId: name, sessionTimeoutMs: 100_000 });
+  harness.wait(6000);
+  for (const name of ['a', 'b']) group.joinResult(name);
+  group.sync('a');
+  expect(takeEvents()).toEqual(['rebalance-triggered', 'rebalance-triggered', 'rebalance-completed']);
+  group.join('b', { instanceId: 'b', memberId: '', sessionTimeoutMs: 100_000 });
+  expect(takeEvents()).toEqual(['member-replaced']);
+  group.join('a', { sessionTimeoutMs: 100_000 });
+  expect(takeEvents()).toEqual(['rebalance-triggered']);
+  group.join('b', { sessionTimeoutMs: 100_000 });
+  expect(takeEvents()).toEqual([]);
+  harness.wait(60_000);
+  expect(takeEvents()).toEqual(['member-removed', 'member-removed', 'rebalance-completed']);
+});
+
 test('a stable group reports nothing until its topic changes', () => {
   const harness = new GroupHarness();
   harness.createTopic('t', 2);

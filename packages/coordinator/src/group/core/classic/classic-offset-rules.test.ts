@@ -4,6 +4,7 @@ import { keyOf, valueOf } from '../../../runtime/core/record-format.ts';
 import { ClassicMembers, commitOffset, type CommitSpec } from '../../../testing/classic-members.ts';
 import { codeOf, GroupHarness } from '../../../testing/group-harness.ts';
 
+const retentionMs = 7 * 86_400_000;
 const producer = { producerId: 7, producerEpoch: 0 };
 const anonymous = { memberId: '', generationId: -1 };
 const metadata = valueOf(ConsumerProtocolSubscription, { topics: ['t'] });
@@ -20,6 +21,13 @@ function setUp(protocolType = 'consumer') {
   const commit = (spec: Partial<CommitSpec> = {}) =>
     commitOffset(harness, { groupId: 'g', ...group.idOf('a'), offset: 1, ...spec });
   return { harness, group, commit };
+}
+
+/** Skips `ms` without firing a timer, deletes the expired offsets, and counts the rest. */
+function offsetsAfter(harness: GroupHarness, ms: number): number {
+  harness.now += ms;
+  harness.request((to) => ({ type: 'expire', to }));
+  return harness.core.offsets.size;
 }
 
 test.each<[Partial<CommitSpec>, string]>([
@@ -75,10 +83,20 @@ test('the offsets of an empty group whose record has no timestamp, as before v2,
   const empty = { protocolType: 'consumer', generation: 2, protocol: null, leader: null, members: [] };
   harness.log.push({ key: keyOf(GroupMetadataKey, { group: 'g' }), value: valueOf(GroupMetadataValue, empty, 1) });
   harness.failOver();
-  const offsetsAfter = (ms: number): number => {
-    harness.now += ms;
-    harness.request((to) => ({ type: 'expire', to }));
-    return harness.core.offsets.size;
-  };
-  expect([offsetsAfter(7 * 86_400_000 - 1), offsetsAfter(1)]).toEqual([1, 0]);
+  expect([offsetsAfter(harness, retentionMs - 1), offsetsAfter(harness, 1)]).toEqual([1, 0]);
+});
+
+test('the retention period starts when the group becomes empty, even across a failover', () => {
+  const { harness, group, commit } = setUp();
+  commit();
+  harness.now += retentionMs;
+  group.leave('a');
+  harness.failOver();
+  expect([offsetsAfter(harness, retentionMs - 1), offsetsAfter(harness, 1)]).toEqual([1, 0]);
+});
+
+test('a stable group of another protocol keeps all offsets, even if its metadata looks like a subscription', () => {
+  const { harness, commit } = setUp('connect');
+  commit({ topic: 'former' });
+  expect(offsetsAfter(harness, retentionMs)).toBe(1);
 });

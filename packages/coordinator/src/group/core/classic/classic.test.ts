@@ -175,8 +175,8 @@ test('rejoining with unchanged metadata triggers a rebalance only if the member 
 
 test('JoinGroup is rejected when the group has reached group.max.size', () => {
   const group = stablePair({ settings: { 'group.max.size': 2 } });
-  expect(group.join('c')).toBe('GROUP_MAX_SIZE_REACHED');
-  expect(group.state).toBe('Stable');
+  expect(group.join('c', { memberId: 'stale' })).toBe('GROUP_MAX_SIZE_REACHED');
+  expect([group.joining.get('c')?.response?.memberId, group.state]).toEqual(['', 'Stable']);
 });
 
 test('JoinGroup is rejected if the session timeout is outside the configured range', () => {
@@ -310,6 +310,18 @@ test('a pending JoinGroup fails with a retriable error if the creation of its gr
   expect(group.join('a')).toBe('pending');
   group.harness.wait(3000);
   expect(group.joinResult('a')).toBe('generation 1 of range, leads a-2');
+});
+
+test('a pending SyncGroup fails with a retriable error if the creation of its group is rolled back', () => {
+  const group = members();
+  group.harness.holds = true;
+  commitOffset(group.harness, { groupId: 'other', memberId: '', generationId: -1, offset: 1 });
+  for (const name of ['a', 'b']) group.join(name);
+  group.harness.wait(6000);
+  group.ids.set('b', { memberId: 'b-2', generationId: 1 });
+  expect(group.sync('b')).toBe('pending');
+  group.harness.fail(ErrorCode.NOT_ENOUGH_REPLICAS);
+  expect(group.syncResult('b')).toBe('COORDINATOR_NOT_AVAILABLE');
 });
 
 test('a group still exists if the write of its tombstone fails', () => {
@@ -584,6 +596,12 @@ test.each([
   const group = stablePair();
   group.join('b', { ...timeouts, sessionTimeoutMs: 80_000, metadata: 'changed' });
   expect([remainsAfter(group, timeouts.waitMs - 1, 'a-1'), remainsAfter(group, 1, 'a-1')]).toEqual([true, false]);
+});
+
+test("a new member's rebalance timeout defaults to its session timeout, as in JoinGroup v0", () => {
+  const group = stablePair();
+  group.join('c', { rebalanceTimeoutMs: -1, sessionTimeoutMs: 80_000 });
+  expect([remainsAfter(group, 79_999, 'a-1'), remainsAfter(group, 1, 'a-1')]).toEqual([true, false]);
 });
 
 test('the members keep their rebalance timeout after a failover', () => {
