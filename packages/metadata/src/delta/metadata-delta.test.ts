@@ -10,6 +10,7 @@ import { MetadataDelta } from './metadata-delta.ts';
 import { ReplayError } from './replay-error.ts';
 
 const otherId = 'b8tRS7h4TJ2Vt43Dp85v2A';
+const thirdId = 'x8tRS7h4TJ2Vt43Dp85v2A';
 const provenance = { offset: 100, epoch: 3 };
 
 /** Converts an image to plain data for comparison. */
@@ -153,10 +154,14 @@ test.each([
     partitionRecord(sampleUuid, 0, { eligibleLeaderReplicas: [2] }),
     { type: 'topic', name: 'u', topicId: otherId },
     partitionRecord(otherId, 0, { lastKnownElr: [2] }),
+    partitionRecord(otherId, 1),
+    { type: 'topic', name: 'v', topicId: thirdId },
+    partitionRecord(thirdId, 0),
   ]);
   const { topics } = replayAll(before, [{ type: 'clearElr', topicName }]);
-  const changed = ['t', 'u'].filter((name) => topics.get(name) !== before.topics.get(name));
+  const changed = ['t', 'u', 'v'].filter((name) => topics.get(name) !== before.topics.get(name));
   expect(changed).toEqual(cleared);
+  expect(topics.partition(otherId, 1)?.partitionEpoch).toBe(0);
   for (const name of cleared)
     expect(topics.get(name)?.partitions.get(0)).toMatchObject({ elr: [], lastKnownElr: [], partitionEpoch: 1 });
 });
@@ -220,10 +225,33 @@ test.each([
   ['a change to an unknown broker', fullRecords.brokerRegistrationChange],
   ['a topic with the ID of another', { ...topic, name: 'u' }],
   ['the removal of an unknown ACL', fullRecords.removeAccessControlEntry],
+  ['the removal of an unknown broker', fullRecords.unregisterBroker],
+  ['the removal of an unknown SCRAM credential', fullRecords.removeUserScramCredential],
+  ['the removal of an unknown delegation token', fullRecords.removeDelegationToken],
+  ['a negative partition index', partitionRecord(sampleUuid, -1)],
+  ['the highest partition index', partitionRecord(sampleUuid, 2 ** 31 - 1)],
+  ['clearElr for an unknown topic', { type: 'clearElr', topicName: 'u' }],
 ] as [string, MetadataRecord][])('%s is rejected', (_, record) => {
   const delta = new MetadataDelta(withTopic());
   expect(() => delta.replay(record)).toThrow(ReplayError);
   expect(delta.apply(provenance).topics).toBe(delta.image.topics);
+});
+
+test.each<MetadataRecord>([topic, partitionRecord(sampleUuid, 0), fullRecords.partitionChange, fullRecords.clearElr])(
+  'a $type record does not revive a topic that the same batch has deleted',
+  (record) => {
+    expect(() => replayAll(withTopic(), [fullRecords.removeTopic, record])).toThrow(ReplayError);
+  },
+);
+
+test('clearElr for all topics does not revive a topic that the same batch has deleted', () => {
+  const before = replayAll(withTopic(), [fullRecords.partitionChange]);
+  expect(replayAll(before, [fullRecords.removeTopic, { type: 'clearElr', topicName: '' }]).topics.size).toBe(0);
+});
+
+test('a repeated topic record keeps the partitions', () => {
+  const image = replayAll(emptyMetadataImage, [topic, partitionRecord(sampleUuid, 0), topic]);
+  expect(image.topics.get('t')?.partitions.size).toBe(1);
 });
 
 test('a registration change with a stale broker epoch is rejected', () => {
