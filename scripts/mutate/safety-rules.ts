@@ -341,7 +341,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'consumer/{reconciliation,consumer-epochs,consumer-group,consumer-heartbeat}.ts',
       'modern/{assignment,modern-epochs}.ts',
     ],
-    tests: ['consumer', 'modern'],
+    tests: ['consumer', 'modern', 'group-events.test.ts'],
   },
   'classic-groups': {
     folder: 'packages/coordinator/src/group/core/classic',

@@ -32,8 +32,9 @@ function setUp() {
     harness.growTopic('t', partitions);
     members.settle(2);
   }
-  const send = (fields: Fields, apiVersion = 1) => {
-    const sender = { client: { clientId: 'c', clientHost: '/h' }, canDescribe: () => true, uuid: 'generated' };
+  const send = (fields: Fields, apiVersion = 1, from = {}) => {
+    const client = { clientId: 'c', clientHost: '/h', ...from };
+    const sender = { client, canDescribe: () => true, uuid: 'generated' };
     const request = { ...steady, ...fields };
     return harness.request<ConsumerHeartbeatResponse>((to) => ({
       type: 'consumerHeartbeat',
@@ -104,6 +105,25 @@ test.each<[Fields, number]>([
   send({ instanceId: 'pod' });
   expect(stored().members.get('a')).toMatchObject({ instanceId: 'pod', rebalanceTimeoutMs: 30_000, ...fields });
   expect(stored().groupEpoch).toBe(groupEpoch);
+});
+
+test('a subscription in another order starts no rebalance', () => {
+  const { send, stored } = setUp();
+  send({ subscribedTopicNames: ['t', 'u'] });
+  send({ memberEpoch: 5, subscribedTopicNames: ['u', 't'] });
+  expect(stored().groupEpoch).toBe(5);
+});
+
+test('a static member can return with the same member ID after it has left', () => {
+  const { send } = setUp();
+  send({ memberEpoch: -2, instanceId: 'pod' });
+  expect(send({ ...join, memberId: 'a', instanceId: 'pod' })).toMatchObject({ memberEpoch: 4, assignment: owning(0, 1, 2) });
+});
+
+test.each([{ clientId: 'other' }, { clientHost: '/other' }])('a heartbeat from %j updates the member', (client) => {
+  const { send, stored } = setUp();
+  send({}, 1, client);
+  expect(stored().members.get('a')).toMatchObject(client);
 });
 
 test('a member revokes the topics of a regex that it no longer subscribes to', () => {
