@@ -318,7 +318,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'broker-epoch.ts',
       'decisions/nodes/{register-broker,unregister-broker,broker-heartbeat,fence-stale-brokers}.ts',
     ],
-    tests: ['decisions/nodes/!(heal-brokers).test.ts'],
+    tests: ['decisions/nodes/!(heal-brokers).test.ts', '../large-broker.test.ts'],
   },
   'topic-rules': {
     folder: 'packages/controller/src/core',
@@ -375,7 +375,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'classic/classic-group.ts',
       'modern/member-sessions.ts',
     ],
-    tests: ['consumer', 'modern', 'classic/!(*-random).test.ts', 'offsets', 'group-limits.test.ts'],
+    tests: ['consumer', 'modern', 'classic/!(*-random).test.ts', 'offsets', 'group-{limits,record-codec}.test.ts'],
   },
   'controller-writes': {
     folder: 'packages/controller/src',

@@ -153,6 +153,25 @@ describe('BrokerHeartbeat', () => {
     expect(harness.state.index.leaderships(1)).toBe(0);
   });
 
+  it('does not let a follower shut down while it is in more ISRs than one heartbeat removes', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    harness.createTopic('t', { assignments: Array.from({ length: 501 }, () => [2, 1]) });
+    expect(harness.heartbeat(1, { shutDown: true })).toMatchObject({ shouldShutDown: false, isFenced: false });
+  });
+
+  it('lets a leader shut down only after all active brokers have seen the last batch of new leaders', () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1, 2]);
+    harness.createTopic('t', { assignments: Array.from({ length: 501 }, () => [1, 2]) });
+    const mayStop = (): unknown => harness.heartbeat(1, { shutDown: true }).shouldShutDown;
+    mayStop();
+    harness.heartbeat(2);
+    expect([mayStop(), mayStop()]).toEqual([false, false]);
+    harness.heartbeat(2);
+    expect(mayStop()).toBe(true);
+  });
+
   it('lets a single broker shut down and elects it again after a clean restart', () => {
     const harness = new CoreHarness();
     harness.bringUp([1]);

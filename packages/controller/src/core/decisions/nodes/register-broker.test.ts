@@ -213,6 +213,19 @@ it('registers a restarted broker only in the batch that removes it from its last
   });
 });
 
+it.each([
+  ['a new broker', 2, null, [2]],
+  ['a broker in another rack', 1, 'east', [1]],
+  ['a restarted broker', 1, null, []],
+])('%s (ID %i, rack %s) leaves %j waiting for a share of the replicas', (_, brokerId, rack, joiningBrokers) => {
+  const harness = new CoreHarness();
+  harness.bringUp([1]);
+  harness.createTopic('t');
+  harness.expireSessions(1);
+  harness.register(brokerId, { rack });
+  expect(harness.state.image.balancer.joiningBrokers).toEqual(joiningBrokers);
+});
+
 it('takes only a new process with the clean shutdown of an earlier epoch for a rolled back disk', () => {
   const harness = new CoreHarness();
   const incarnationId = randomUuid(random);

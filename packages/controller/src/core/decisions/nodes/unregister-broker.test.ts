@@ -1,6 +1,8 @@
+import { ConfigResourceType } from '@tidelog/config';
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness } from '../../../testing/core-harness.ts';
+import { cordonedKey } from '../../cordoned-directories.ts';
 import { decideUnregisterBroker } from './unregister-broker.ts';
 
 const twoInSync = { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } };
@@ -29,6 +31,15 @@ describe('UnregisterBroker', () => {
     harness.expireSessions(2);
     harness.bringUp([1]);
     expect(harness.partition('t')).toMatchObject({ isr: [], elr: [2], leader: -1 });
+  });
+
+  it("deletes the broker's cordon and ends its session", () => {
+    const harness = new CoreHarness();
+    harness.bringUp([1]);
+    const resource = { resourceType: ConfigResourceType.BROKER, resourceName: '1' };
+    harness.apply([{ type: 'config', ...resource, name: cordonedKey, value: '*' }]);
+    unregister(harness, 1);
+    expect([harness.state.image.configs.broker(1).size, harness.sessions.nextExpiry()]).toEqual([0, Infinity]);
   });
 
   it('rejects a broker that is not registered', () => {
