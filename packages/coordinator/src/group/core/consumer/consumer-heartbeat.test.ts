@@ -117,7 +117,10 @@ test('a subscription in another order starts no rebalance', () => {
 test('a static member can return with the same member ID after it has left', () => {
   const { send } = setUp();
   send({ memberEpoch: -2, instanceId: 'pod' });
-  expect(send({ ...join, memberId: 'a', instanceId: 'pod' })).toMatchObject({ memberEpoch: 4, assignment: owning(0, 1, 2) });
+  expect(send({ ...join, memberId: 'a', instanceId: 'pod' })).toMatchObject({
+    memberEpoch: 4,
+    assignment: owning(0, 1, 2),
+  });
 });
 
 test.each([{ clientId: 'other' }, { clientHost: '/other' }])('a heartbeat from %j updates the member', (client) => {
