@@ -255,6 +255,19 @@ describe('failing records', () => {
     expect(harness.core.ranges.waitingCount).toBe(0);
   });
 
+  test('the next deadline is the end of a backoff, which a wall clock that steps forward shortens', () => {
+    const { harness, fetch } = partitionWith([1], {
+      'share.retry.backoff.ms': 5000,
+      'share.retry.backoff.max.ms': 5000,
+    });
+    harness.now.wall += dayMs;
+    fetch();
+    harness.acknowledge(acknowledgement('RELEASE', 0));
+    expect(harness.core.timeUntilDeadline(harness.now)).toBe(5000);
+    harness.now.wall += 2000;
+    expect(harness.core.timeUntilDeadline(harness.now)).toBe(3000);
+  });
+
   test('a closed session causes no backoff, and a wall clock that steps back does not prolong one', () => {
     const { harness, fetch } = partitionWith([1], { 'share.retry.backoff.ms': 1000 });
     fetch();
