@@ -31,6 +31,7 @@ it('marks a broker as fenced only in the last batch of partition changes', () =>
     harness.apply(stale.records);
     parts.push([stale.records.length, harness.state.image.cluster.broker(1)?.fenced]);
     expect(stale.unfinished).toBe(parts.length < 3);
+    expect(harness.sessions.expired(harness.now)).toEqual(stale.unfinished ? [1] : []);
   }
   expect(parts).toEqual([
     [500, false],

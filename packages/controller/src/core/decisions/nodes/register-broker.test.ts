@@ -201,11 +201,13 @@ it('registers a restarted broker only in the batch that removes it from its last
   const harness = new CoreHarness();
   harness.bringUp([1, 2]);
   harness.createTopic('many', { numPartitions: 501, replicationFactor: 2 });
-  harness.sessions.remove(1);
+  harness.sessions.connectionLost(1, 1, harness.now);
   const request = harness.registrationOf(1);
   const first = decideRegisterBroker(harness.context, request, 1);
   expect(first).toMatchObject({ unfinished: true, triggers: ['electMissingLeaders'], response: { brokerEpoch: -1 } });
   expect(first.records.every(({ type }) => type === 'partitionChange')).toBe(true);
+  // The former process must be fenced, or it could be elected between the batches.
+  expect(harness.sessions.expired(harness.now)).toEqual([1]);
   harness.apply(first.records);
   expect(decideRegisterBroker(harness.context, request, 1)).toMatchObject({
     records: [{ isr: [2] }, { type: 'registerBroker', brokerEpoch: harness.nextOffset + 1 }],
