@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import { ScriptedBroker, settle } from '../../testing/scripted-broker.ts';
+
+async function start(letters: string) {
+  const broker = await ScriptedBroker.start();
+  broker.append('orders-0', letters);
+  return { broker, consumer: broker.kafka.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true }) };
+}
+
+test.each([
+  { orderBy: 'partition', finished: [0, 1, 2] },
+  { orderBy: 'key', finished: [1, 0, 2] },
+  { orderBy: 'none', finished: [1, 2, 0] },
+] as const)('with orderBy $orderBy, no commit passes a slow message', async ({ orderBy, ...expected }) => {
+  const { broker, consumer } = await start('aba');
+  const finished: number[] = [];
+  const handle = async ({ offset }: { offset: number }): Promise<void> => {
+    if (offset === 0) await settle().then(() => consumer.commit());
+    finished.push(offset);
+  };
+  await consumer.run(handle, { orderBy, concurrency: 3 });
+  await consumer.close();
+  expect(finished).toEqual(expected.finished);
+  expect(broker.writes).toEqual(['OffsetCommit orders-0@0', 'OffsetCommit orders-0@3']);
+});
+
+test('after a failure, the messages that wait for the same key are not handled', async () => {
+  const { consumer } = await start('aa');
+  const handled: number[] = [];
+  const handle = async ({ offset }: { offset: number }): Promise<void> => {
+    handled.push(offset);
+    await settle();
+    throw new Error('no price');
+  };
+  await expect(consumer.run(handle, { orderBy: 'key', concurrency: 2 })).rejects.toThrow('no price');
+  expect(handled).toEqual([0]);
+});
+
+test('the next run begins with the message that has failed', async () => {
+  const { consumer } = await start('abc');
+  let handled = '';
+  const handle = ({ value }: { value: Buffer | null }): void => {
+    handled += String(value);
+    if (handled === 'ab') throw new Error('no price');
+  };
+  await expect(consumer.run(handle)).rejects.toThrow('no price');
+  await consumer.run(handle);
+  expect(handled).toBe('abbc');
+});
+
+test('a handler that stops because of its signal has neither processed its message nor failed', async () => {
+  const { broker, consumer } = await start('ab');
+  await consumer.run(
+    ({ offset }, { signal }) => {
+      if (offset === 1) consumer.stop();
+      signal.throwIfAborted();
+    },
+    { deadLetter: 'dead' },
+  );
+  await consumer.close();
+  expect(broker.writes).toEqual(['OffsetCommit orders-0@1']);
+});
