@@ -275,3 +275,71 @@ test.each([
   queue.finish(JobOutcome.DEAD);
   expect([queue.get('a'), queue.core.retention.bounds.dead]).toEqual([undefined, bounds]);
 });
+
+test('a request releases the jobs that it omits, which counts as no interruption', () => {
+  const queue = new Scenario('a', 'b');
+  queue.fetch({ nextToken: 0 });
+  report(queue, { held: [1] });
+  expect([queue.get('a'), queue.get('b')]).toMatchObject([{ state: 'waiting', interruptions: 0 }, { state: 'active' }]);
+});
+
+test('a job that a leaving worker still holds does not stay locked', () => {
+  const queue = new Scenario('a');
+  report(queue, { held: queue.fetch().map(({ token }) => token), lockMs: 0 });
+  queue.wait(0);
+  expect(queue.get('a')?.state).toBe('waiting');
+});
+
+test('a new leader starts no job again before its lock has lasted for the full duration', () => {
+  const queue = new Scenario('a');
+  queue.fetch();
+  queue.now += 2 * lockMs;
+  queue.failOver();
+  queue.wait(lockMs - 1);
+  expect(queue.get('a')?.state).toBe('active');
+  queue.wait(1);
+  expect(queue.get('a')?.state).toBe('waiting');
+});
+
+test('a lock that is restarted outlasts its former end, and an idle worker is forgotten at its own', () => {
+  const queue = new Scenario('a');
+  queue.fetch();
+  report(queue, { workerId: 'idle' });
+  const workersAfter = (ms: number): number => {
+    queue.now += ms;
+    queue.core.restartLocks(queue.now);
+    return queue.status.workers;
+  };
+  expect([workersAfter(lockMs - 1), workersAfter(1)]).toEqual([2, 1]);
+  queue.wait(lockMs - 1);
+  expect(queue.get('a')?.state).toBe('active');
+});
+
+test("a replaced run's end does not apply to the next run of its successor", () => {
+  const queue = new Scenario('a');
+  queue.fetch();
+  queue.replace('a');
+  queue.finish(JobOutcome.COMPLETE);
+  expect([queue.get('a'), queue.core.lockCount]).toEqual([undefined, 1]);
+});
+
+test('a job is delayed after its second interruption', () => {
+  const queue = new Scenario('a');
+  for (let run = 0; run < 2; run++) {
+    queue.fetch();
+    queue.wait(lockMs);
+  }
+  expect(queue.get('a')).toMatchObject({ state: 'delayed', interruptions: 2 });
+});
+
+test.each(['held', 'expired'])('a lock that is %s never applies to another job after a burst', (lock) => {
+  const burst = Array.from({ length: 4200 }, (_, index) => String(index));
+  const queue = new Scenario('first', 'second', ...burst);
+  queue.fetch({ nextToken: 0, maxJobs: 2 });
+  report(queue, { held: [0, 1], outcomes: [{ token: 0, outcome: JobOutcome.COMPLETE }] });
+  if (lock === 'expired') queue.wait(lockMs);
+  queue.replace('last');
+  for (const job of burst) queue.decide((decision) => queue.core.cancel(Buffer.from(job), decision));
+  report(queue, { held: [1], outcomes: [{ token: 1, outcome: JobOutcome.COMPLETE }] });
+  expect(queue.get('last')?.state).toBe('waiting');
+});

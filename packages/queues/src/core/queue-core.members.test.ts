@@ -1,4 +1,4 @@
-import { SeededRandom } from '@tidelog/base';
+import { must, SeededRandom } from '@tidelog/base';
 import { AcknowledgeType, DeliveryPolicy } from '@tidelog/broker';
 import { expect, test } from 'vitest';
 import { lockMs, Scenario } from '../testing/scenario.ts';
@@ -106,4 +106,21 @@ test('members and workers share the concurrency limit, and a response has a size
   queue.decide((decision) => queue.core.configure({ concurrency: 3 }, decision));
   expect(memberOf(queue).acquire(9, queue.get('a')?.maxBytes)).toHaveLength(1);
   expect([queue.fetch().length, queue.core.lockCount]).toEqual([2, 5]);
+});
+
+test("a member's lock ends with its acknowledgement, so a replacement does not wait for it", () => {
+  const queue = new Scenario('a');
+  const member = memberOf(queue);
+  member.acquire();
+  member.acknowledge('RELEASE');
+  queue.replace('a');
+  expect(queue.get('a')?.state).toBe('waiting');
+});
+
+test('a member cannot acknowledge a job whose record was unreadable', () => {
+  const queue = new Scenario('a');
+  const member = memberOf(queue);
+  const job = must(member.acquire()[0]);
+  queue.decide((decision) => queue.core.onUnreadable(job, decision));
+  expect([queue.core.isActive(job), member.acknowledge('ACCEPT')]).toEqual([false, false]);
 });

@@ -66,3 +66,12 @@ test('a decision starts a new batch only between writes, and returns the first o
   ]);
   expect(decision.batches.map(({ length }) => length)).toEqual([2, 2, 1]);
 });
+
+test('a batch is rejected if its jobs have too many headers together', () => {
+  const parse = (jobs: number) => {
+    const records = Array.from({ length: jobs }, () => ({ ...job, ...withHeaders(100) }));
+    return parseJobs(Chunks.of(buildBatch({ records })), { ...limits, maxJobs: jobs });
+  };
+  expect(parse(200)).toHaveLength(200);
+  expect(() => parse(201)).toThrow(ProtocolError);
+});
