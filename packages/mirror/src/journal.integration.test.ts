@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { syncAcls } from './acl-sync.ts';
 import { Journal } from './journal.ts';
 import { Mirror } from './mirror.ts';
 import { eventually, letters, TestMirror } from './testing/test-mirror.ts';
@@ -29,6 +30,27 @@ test('no record or group offset reaches the target before the journal has it', a
   await clusters.source.admin.alterConsumerGroupOffsets('billing', { orders: { 0: 2 } });
   await expect(mirror.syncGroups()).rejects.toThrow(topic);
   expect(await clusters.target.admin.committedOffsets('billing')).toEqual({});
+});
+
+test('no topic, setting or ACL changes on the target before the journal is written', async () => {
+  await using clusters = await TestMirror.copied();
+  const { source, target, options } = clusters;
+  await source.admin.createTopics({ invoices: { partitions: 1 } });
+  await source.admin.alterConfig({ topic: 'orders' }, { 'delete.retention.ms': 1000 });
+  const acl = { principal: 'User:shop', operation: 'WRITE', resourceType: 'TOPIC', resourceName: 'other' } as const;
+  await source.admin.createAcls([{ ...acl, permission: 'ALLOW' }]);
+  const mirror = new Mirror(options);
+  await using _ = { [Symbol.asyncDispose]: () => mirror.stop() };
+  await mirror.claim();
+  const { topic } = mirror.journal;
+  clusters.to.intercept({ api: 'Produce', topic, error: 'TOPIC_AUTHORIZATION_FAILED' });
+
+  await expect(mirror.syncTopics()).rejects.toThrow(topic);
+  await expect(syncAcls({ ...options, acls: true }, mirror.journal)).rejects.toThrow(topic);
+  expect.soft(await target.admin.listTopics()).not.toContain('invoices');
+  const settings = await target.admin.describeConfig({ topic: 'orders' });
+  expect.soft(settings['delete.retention.ms']?.value).toBe('86400000');
+  expect(await target.admin.describeAcls()).toEqual([]);
 });
 
 test('the journal records a cutover only after the final settings are applied', async () => {

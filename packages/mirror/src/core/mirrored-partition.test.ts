@@ -135,14 +135,17 @@ test('a copy that never catches up is complete as of the last end that it has pa
   partition.onSourceEnd(108, 2000);
   expect(partition.completeAt).toBeUndefined();
   partition.onTargetBatches(4, [batch(7, 0)]);
+  expect(partition.completeAt).toBe(1000);
   partition.onSourceEnd(112, 3000);
   expect(partition.completeAt).toBe(1000);
 });
 
 test('an abandoned copy ends at the source offset of the first record that the target lacks', () => {
   const partition = restarted();
+  partition.map.append(6, 150);
   partition.abandonAfter(4);
   expect(partition.checkpoint).toMatchObject({ copied: 4, planned: 4, nextOffset: 104 });
+  expect(partition.map.takeChanges()).toEqual([{ index: 0, text: '0,100' }]);
 });
 
 test('a source that ends before the position, or has an older leader epoch, is reported as truncated', () => {
@@ -221,6 +224,12 @@ test('a discarded plan leaves no number in the map, and restarts the sequence nu
   partition.plan(fetchedUpTo(160, { offset: 150, count: 7 }), 200);
   expect([partition.position, partition.checkpoint.base, partition.map.offsetOf(8)]).toEqual([150, 5, 153]);
   expect(() => restarted({ base: 2, searchFrom: 2 }).onTargetEnd(0, [])).toThrow(reasons.rolledBack);
+});
+
+test('a plan is discarded if compaction has removed a record, even if a later one takes its number', () => {
+  const partition = restarted();
+  partition.plan(fetchedUpTo(112, { offset: 100, count: 2 }, { offset: 103, count: 9 }), 200);
+  expect([partition.checkpoint.producerEpoch, partition.map.offsetOf(2)]).toEqual([1, 103]);
 });
 
 test('the position passes offsets without visible records', () => {

@@ -12,6 +12,10 @@ test('consecutive offsets need one run', () => {
   expect(mapOf([100, 101, 102, 103, 104, 106]).takeChanges()).toEqual([{ index: 0, text: '0,100,5,6' }]);
 });
 
+test('a map is the identity only if no record has another offset', () => {
+  expect([mapOf([0, 1, 2]).isIdentity, mapOf([0, 1, 3]).isIdentity]).toEqual([true, false]);
+});
+
 test('an offset in a gap translates to the next record', () => {
   const map = mapOf([3, 4, 9]);
   expect([0, 3, 4, 5, 8, 9].map((offset) => map.numberOf(offset))).toEqual([0, 0, 1, 2, 2, 2]);
