@@ -502,13 +502,13 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   registry: {
     folder: 'packages/registry/src',
     sources: ['core/{decisions,registry-state}.ts', 'registry-log.ts'],
-    tests: ['{registry-log,routes}.test.ts'],
+    tests: ['{registry-log,routes}.test.ts', 'core'],
   },
   operations: {
     folder: 'packages/operations/src',
     sources: ['cluster/core', 'configs/core', 'records/core/dead-letters.ts'],
   },
-  // Mostly integration tests and the simulator guard the following groups.
+  // Unit tests guard the main rules of the following groups, and integration tests and the simulator the others.
   'broker-access': {
     folder: 'packages/broker/src',
     sources: [
@@ -528,21 +528,21 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'producer-requests': {
     folder: 'packages/client/src/producer',
     sources: ['{produce-sender,producer,topic-appender,transaction*}.ts'],
-    tests: ['*.test.ts'],
+    tests: ['{producer,transaction*}.test.ts'],
   },
   'consumer-requests': {
     folder: 'packages/client/src/consumer',
     sources: ['{consumer-runtime,fetcher,leader-confirmation,positions}.ts', 'group/{committer,rebalancer}.ts'],
-    tests: ['*.test.ts'],
+    tests: ['{consumer,positions}.test.ts', 'group'],
   },
   'consumer-handlers': {
     folder: 'packages/client/src/consumer',
     sources: [
-      'handlers/{batch-collector,batch-run,dead-letters,failure-policy,handler-run}.ts',
+      'handlers/{batch-collector,batch-run,dead-letters,failure-policy,handler-run,run-loop}.ts',
       'message-{batch,loop,stream}.ts',
       'transform',
     ],
-    tests: ['transform'],
+    tests: ['consumer.test.ts', 'handlers', 'transform'],
   },
   'workers-and-tables': {
     folder: 'packages/client/src',
@@ -551,6 +551,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'share/share-{consumer,fetcher}.ts',
       'table/{log-reader,table}.ts',
     ],
+    tests: ['{queue,share,table}/*.test.ts'],
   },
   'mirror-requests': {
     folder: 'packages/mirror/src',
@@ -574,6 +575,6 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'operations/src/cluster/{accept-loss,reset-offsets}.ts',
       'operations/src/records/{record-filter,core/filter-expression,core/json-path}.ts',
     ],
-    tests: ['operations/src/records'],
+    tests: ['cli/src/schemas/core', 'console/src/records/core', 'operations/src/records'],
   },
 };
