@@ -8,6 +8,9 @@ import { brokerError } from '../kafka-error.ts';
 /** The special timestamps of ListOffsets. */
 export const earliest = -2;
 export const latest = -1;
+/** The isolation levels of ListOffsets and Fetch. */
+export const readUncommitted = 0;
+export const readCommitted = 1;
 
 interface Result extends TopicPartition {
   readonly errorCode: number;
@@ -80,7 +83,7 @@ export function offsetLookups(cluster: Cluster, { isReadCommitted }: { isReadCom
       name,
       partitions: ofTopic.map(({ partition, timestamp }) => ({ partitionIndex: partition, timestamp })),
     }));
-    const request = { replicaId: -1, isolationLevel: isReadCommitted ? 1 : 0, topics };
+    const request = { replicaId: -1, isolationLevel: isReadCommitted ? readCommitted : readUncommitted, topics };
     const response = await cluster.requestOnce(leader, ListOffsets, request, { routedPartitions: () => queries });
     return response.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((found) => ({ topic, partition: found.partitionIndex, ...found })),

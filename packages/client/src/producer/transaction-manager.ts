@@ -86,7 +86,7 @@ export class TransactionManager {
   isUsed = false;
   #identity: ProducerIdAndEpoch | undefined;
   /** When the coordinator last confirmed the ID. This is wall-clock time, because the machine may sleep. */
-  #confirmedAt: Millis = 0;
+  #confirmedAt: Millis | undefined;
   #keepingAlive: Promise<void> | undefined;
   /** The producer remembers that it was fenced, because the coordinator forgets that when the ID expires. */
   #fenced: KafkaError | undefined;
@@ -143,13 +143,14 @@ export class TransactionManager {
    * between transactions. It does not claim an ID that the producer has never held.
    */
   keepAlive(): void {
-    if (this.#confirmedAt === 0) return;
+    if (this.#confirmedAt === undefined) return;
     const onSettled = (): void => (this.#keepingAlive = undefined);
     this.#keepingAlive ??= this.#confirmedIdentity().then(onSettled, onSettled);
   }
 
   #confirmedIdentity(): Promise<ProducerIdAndEpoch> {
-    if (this.#cluster.world.clock.wall() - this.#confirmedAt >= knownForMs) this.renew();
+    const now = this.#cluster.world.clock.wall();
+    if (this.#confirmedAt !== undefined && now - this.#confirmedAt >= knownForMs) this.renew();
     return this.#currentIdentity();
   }
 

@@ -4,6 +4,7 @@ import { bindCallbacks } from '../async-context.ts';
 import { checkInteger, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { emptyAssignment, type Assignment } from '../consumer/core/assignment.ts';
+import { defaultMaxFetchWaitMs } from '../consumer/fetcher.ts';
 import { Interrupted } from '../consumer/handlers/handler-calls.ts';
 import { bytesOf, recordSourceOf, type Message, type RecordSource } from '../consumer/message.ts';
 import { RecordDecoder } from '../consumer/record-decoder.ts';
@@ -20,6 +21,8 @@ import type { PartitionLocks } from './core/partition-locks.ts';
 import { checkShareConsumerOptions, type ShareConsumerOptions, type ShareRunOptions } from './options.ts';
 import { ShareMember } from './share-member.ts';
 import { AcquiredMessage, type Delivery, type ShareMessage } from './share-message.ts';
+
+const defaultMaxMessages = 100;
 
 /**
  * Consumes topics as a member of a share group. Create one with `kafka.shareConsumer()`. Any number of members can read
@@ -188,7 +191,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
       while (this.#closing === undefined) {
         if (this.#slice.isOver) await this.#slice.next();
         const delivery = this.#take();
-        reader.capacity = delivery === undefined ? (this.#options.maxMessages ?? 100) : 0;
+        reader.capacity = delivery === undefined ? (this.#options.maxMessages ?? defaultMaxMessages) : 0;
         if (delivery === undefined) {
           this.#member?.fetcher.wake();
           await this.#changed.wait();
@@ -221,7 +224,7 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
   }
 
   #join(): ShareMember {
-    const { group, rack = null, autoRenew = true, maxFetchWaitMs = 500 } = this.#options;
+    const { group, rack = null, autoRenew = true, maxFetchWaitMs = defaultMaxFetchWaitMs } = this.#options;
     const { onAssigned, onRevoked, onAcknowledgeFailed } = this.#options;
     const { logger } = this.#cluster;
     return new ShareMember({

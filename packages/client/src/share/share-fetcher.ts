@@ -76,9 +76,13 @@ export class ShareFetcher {
     }
     for (const [nodeId, { session }] of this.#channels) session.assign(byLeader.get(nodeId) ?? []);
     if (known.length === routes.length) {
-      this.#refreshAt = this.#leaderlessSince = Infinity;
+      this.#refreshAt = Infinity;
+      this.#leaderlessSince = Infinity;
       this.#refreshBackoff.reset();
-    } else if (this.#refreshAt === Infinity) this.#refreshAt = this.#leaderlessSince = world.clock.monotonic();
+    } else if (this.#refreshAt === Infinity) {
+      this.#leaderlessSince = world.clock.monotonic();
+      this.#refreshAt = this.#leaderlessSince;
+    }
     this.wake();
   }
 

@@ -199,7 +199,9 @@ export class LogReader {
       }
       this.#check();
       if (lease.isStale) return;
-      records.forEach((record, index) => record.keyLength < 0 || apply(record, messages[index], source.partition));
+      records.forEach((record, index) => {
+        if (record.keyLength >= 0) apply(record, messages[index], source.partition);
+      });
       lease.markProcessed();
       this.#changed.add(lease.buffer);
       this.#onApplied();
@@ -293,7 +295,7 @@ export class LogReader {
         await cluster.connect({ topics: [name], signal, retry: false });
         const { topicId, partitions } = await cluster.topicMetadata(name, { signal });
         this.#topicId ??= topicId;
-        const wanted = partitions.filter(({ partition }) => partition === (only ?? partition));
+        const wanted = only === undefined ? partitions : partitions.filter(({ partition }) => partition === only);
         const specs = Object.fromEntries(wanted.map(({ partition }) => [partition, 'latest' as const]));
         const offsets = await listOffsets(cluster, { [name]: specs }, { signal, retry: false });
         const leaders = cluster.metadata.topic(name)?.partitions;

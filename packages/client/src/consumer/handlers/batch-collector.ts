@@ -27,6 +27,8 @@ export interface BatchOptions {
 
 export const batchOptionNames: OptionNames<BatchOptions> = { maxMessages: true, maxWaitMs: true, signal: true };
 
+const defaultMaxMessages = 500;
+
 export class BatchCollector {
   readonly #world: World;
   readonly #runtime: ConsumerRuntime;
@@ -37,7 +39,8 @@ export class BatchCollector {
   /** The partitions whose batch is due, however small it is. */
   readonly #due = new WeakSet<PartitionBuffer>();
 
-  constructor(world: World, runtime: ConsumerRuntime, { maxMessages = 500, maxWaitMs = 0 }: BatchOptions) {
+  constructor(world: World, runtime: ConsumerRuntime, options: BatchOptions) {
+    const { maxMessages = defaultMaxMessages, maxWaitMs = 0 } = options;
     checkAtLeast('maxMessages', maxMessages, 1);
     checkAtLeast('maxWaitMs', maxWaitMs, 0);
     this.#world = world;
