@@ -25,7 +25,7 @@ import {
 import { clusterResource } from '@tidelog/security';
 import { AwaitSessions } from './await-sessions.ts';
 import { indexBytesOf } from './core/job-table.ts';
-import { isFinished, type JobState, type UnchangedJobs } from './core/job-lists.ts';
+import { isFinished, type JobState, type JobView, type UnchangedJobs } from './core/job-lists.ts';
 import {
   decodeValue,
   dueTimeOf,
@@ -37,7 +37,8 @@ import {
   type Decision,
   type JobRecord,
 } from './core/queue-records.ts';
-import type { Receipts } from './core/receipts.ts';
+import { noRequestId, type Receipts } from './core/receipts.ts';
+import { unlimited } from './core/retention.ts';
 import { scheduleBytesOf, type Definition } from './core/schedules.ts';
 import { handleFetchJobs } from './job-delivery.ts';
 import { isJobQueue } from './queue-manager.ts';
@@ -69,6 +70,9 @@ const maxPipelinedLookupBytes = 128 * 1024;
 /** Covers the time that a retry is in transit, and the difference between the clocks of two leaders. */
 const retryMarginMs: Millis = 2000;
 const maxRequestId = 2 ** 52;
+/** The special values of AlterQueue. */
+const unchangedLimit = -1;
+const noFormerState = -1;
 
 export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
   const sessions = new AwaitSessions(deps);
@@ -96,7 +100,7 @@ const handleAddJobs: Handle<typeof AddJobs> = async (deps, request, context) => 
   checkRange('requestId', requestId, maxRequestId);
   if (request.isShared && request.replace) throw invalid('a shared request cannot replace jobs');
   charge(deps, context, 'producer_byte_rate', records.byteLength);
-  if (previousRequestId !== 0 && queue.core.addReceipts.find(previousRequestId) === undefined)
+  if (previousRequestId !== noRequestId && queue.core.addReceipts.find(previousRequestId) === undefined)
     return { errorCode: ErrorCode.OPERATION_NOT_ATTEMPTED, duplicates: [] };
   context.chargeWrite();
   const limits = { maxJobs: maxJobsPerRequest, maxBytes: queue.maxJobBytes };
@@ -196,7 +200,8 @@ function addJobs(
 
 /** Rejects a retry without a receipt if the receipt of its first attempt may have been overwritten. */
 function checkNotForgotten(receipts: Receipts, { retryAgeMs }: { retryAgeMs: Millis }, wall: Millis): void {
-  if (retryAgeMs >= 0 && wall - retryAgeMs - retryMarginMs <= receipts.forgottenUpTo) throw unknownOutcome();
+  const isRetry = retryAgeMs >= 0;
+  if (isRetry && wall - retryAgeMs - retryMarginMs <= receipts.forgottenUpTo) throw unknownOutcome();
 }
 
 function checkUnreserved({ core }: QueuePartition, id: Buffer): void {
@@ -214,7 +219,7 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
       ? await context.inSteps(queue.core.list(stateOf(request), limit + 1, offset < 0 ? undefined : { time, offset }))
       : [queue.core.get(Buffer.from(id)) ?? []].flat();
   const isUncommitted = id !== null && queue.core.isReserved(Buffer.from(id));
-  const maxBytesOf = (job: (typeof found)[number]): number => job.maxBytes + (job.stateOffset && maxStateBytes);
+  const maxBytesOf = (job: JobView): number => job.maxBytes + (hasState(job) ? maxStateBytes : 0);
   const wantedBytes = found.reduce((sum, job) => sum + maxBytesOf(job), 0);
   let bytesLeft = context.reserveResponse(Math.min(wantedBytes, maxResponseBytes));
   const page = found
@@ -233,7 +238,7 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
   const jobs = [];
   let bytes = records?.byteLength ?? 0;
   for (const job of page) {
-    const [stored] = job.stateOffset === 0 ? [] : await queue.log.lookUp([job.stateOffset]);
+    const [stored] = hasState(job) ? await queue.log.lookUp([job.stateOffset]) : [];
     const run = stored?.value ? decodeValue(JobStateValue, stored.value) : {};
     jobs.push({ ...run, ...job, state: jobStates.indexOf(job.state) });
     bytes += (stored?.value?.length ?? 0) + job.progress.length;
@@ -241,6 +246,9 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
   charge(deps, context, 'consumer_byte_rate', bytes);
   return { jobs, records, hasMore: page.length < found.length, isUncommitted };
 };
+
+/** A state record follows its job's record, so it never has offset 0. */
+const hasState = ({ stateOffset }: JobView): boolean => stateOffset > 0;
 
 const handleListSchedules: Handle<typeof ListSchedules> = async (deps, request, context) => {
   const queue = await open(deps, context, request.queue, 'DESCRIBE');
@@ -305,7 +313,7 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
     // A purge needs no receipt to be safe, because it spares new jobs.
     if (purge === undefined) checkNotForgotten(core.alterReceipts, request, decision.wall);
     const canceled = request.action === QueueAction.CANCEL ? core.get(Buffer.from(ids?.[0] ?? '')) : undefined;
-    const formerState = canceled === undefined ? -1 : jobStates.indexOf(canceled.state);
+    const formerState = canceled === undefined ? noFormerState : jobStates.indexOf(canceled.state);
     const count =
       purge?.ids.filter((id) => core.purge(id, purge, decision)).length ??
       alter(queue, { ...request, context }, decision);
@@ -394,7 +402,9 @@ function alter(
 }
 
 function changedLimits(limits: NonNullable<RequestOf<typeof AlterQueue>['limits']>): Partial<typeof limits> {
-  const changed = (['concurrency', 'rateMax', 'rateWindowMs'] as const).filter((name) => limits[name] !== -1);
+  const changed = (['concurrency', 'rateMax', 'rateWindowMs'] as const).filter(
+    (name) => limits[name] !== unchangedLimit,
+  );
   for (const name of changed) checkRange(name, limits[name], maxTime);
   return Object.fromEntries(changed.map((name) => [name, limits[name]]));
 }
@@ -405,7 +415,7 @@ function setRetention({ core }: QueuePartition, request: RequestOf<typeof AlterQ
   if (retention === null || !isFinished(state))
     throw invalid('the request needs a retention for completed or dead jobs');
   for (const name of ['count', 'ageMs'] as const)
-    if (retention[name] !== -1) checkRange(name, retention[name], maxTime);
+    if (retention[name] !== unlimited) checkRange(name, retention[name], maxTime);
   core.retention.set(state, retention, decision);
 }
 

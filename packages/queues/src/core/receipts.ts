@@ -6,7 +6,7 @@ import type { Millis } from '@tidelog/base';
 import type { EncodeOf } from '@tidelog/protocol';
 import { decodeValue, ReceiptValue, type Decision } from './queue-records.ts';
 
-const noRequestId = 0;
+export const noRequestId = 0;
 const maxReceipts = 16_384;
 /** A ring grows to this size even if the broker has no free memory. */
 const minReceipts = 256;

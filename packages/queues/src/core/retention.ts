@@ -7,7 +7,7 @@ import { decodeValue, keyPrefixes, RetentionValue, type Decision } from './queue
 
 type Bounds = ValueOf<typeof RetentionValue>;
 
-const unlimited = -1;
+export const unlimited = -1;
 
 export class Retention {
   readonly #bounds: Record<FinishedState, Bounds> = {
