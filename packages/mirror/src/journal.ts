@@ -18,6 +18,7 @@ import { PartitionReader } from './partition-reader.ts';
 const config = { 'cleanup.policy': 'compact', 'segment.bytes': 2 * 1024 * 1024, 'delete.retention.ms': 600_000 };
 /** The format of the entries. A mirror rejects a journal with a higher version. */
 const version = 2;
+const closeTimeoutMs: Millis = 1000;
 /** After any other error, the next transaction may succeed. */
 const permanentErrors = new Set<KafkaErrorCode>([
   'CLOSED',
@@ -98,7 +99,7 @@ export class Journal {
   /** Fences any earlier process, and then loads the journal. */
   async claim(owner: Entries['owner']): Promise<void> {
     await this.#createIfMissing();
-    const options = { transactionalId: this.topic, allowAutoTopicCreation: false, closeTimeoutMs: 1000 };
+    const options = { transactionalId: this.topic, allowAutoTopicCreation: false, closeTimeoutMs };
     this.#producer ??= this.#kafka.producer(options);
     this.set('owner', owner);
     this.set('problems', []);

@@ -29,7 +29,7 @@ interface Pass {
   readonly sourceSettingsOf: SettingsOf;
   readonly targetSettingsOf: SettingsOf;
   readonly canSkipOffsets: boolean;
-  readonly producerIds: Map<number, Promise<number>>;
+  readonly producerIds: Map<number | 'shared', Promise<number>>;
 }
 
 export class TopicSync {
@@ -211,7 +211,7 @@ export class TopicSync {
   /** Partitions can share a producer ID unless they share a target partition, as they may in a merge. */
   #producerIdFor(partition: number, { producerIds }: Pass): Promise<number> {
     const { target, merge = false } = this.#options;
-    return getOrCreate(producerIds, merge ? partition : 0, () => newProducerId(target.cluster));
+    return getOrCreate(producerIds, merge ? partition : 'shared', () => newProducerId(target.cluster));
   }
 }
 

@@ -10,6 +10,8 @@ export type RegistryWorld = Pick<World, 'clock' | 'timers' | 'random'>;
 const writeTimeoutMs: Millis = 15_000;
 const backoff = { baseMs: 2, maxMs: 200 };
 const confirmationsPerSecond = 20;
+const tokenBytes = 12;
+const maxLoggedKeyLength = 200;
 const commitKey = encodeKey(['commit']);
 
 /** The records to append and the result once they are committed. Without `records`, there is nothing to append. */
@@ -50,7 +52,10 @@ export class RegistryLog {
       try {
         this.state.apply(record);
       } catch (err) {
-        logger.error({ err, key: record.key.slice(0, 200) }, 'skipped a malformed record of the schema registry');
+        logger.error(
+          { err, key: record.key.slice(0, maxLoggedKeyLength) },
+          'skipped a malformed record of the schema registry',
+        );
       }
       const commit = this.state.lastCommit;
       if (commit !== undefined && commit.offset === this.#doubt?.offset) this.#doubt.winner = commit.token;
@@ -131,7 +136,7 @@ export class RegistryLog {
       if (proposal.status === 'rejected') throw proposal.reason;
       const { result, records } = proposal.value;
       if (records === undefined) return result;
-      const token = random.bytes(12).toString('base64url');
+      const token = random.bytes(tokenBytes).toString('base64url');
       const commit = encodeRecord(
         change(['commit'], { offset, token, highestId: this.minNextId() - 1, minNextId }),
         '',

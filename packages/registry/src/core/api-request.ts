@@ -10,6 +10,8 @@ import { latest } from './registry-state.ts';
 /** These limits keep `JSON.parse` short. A schema is a single string in the body, so they do not restrict it. */
 const maxBodyDepth = 32;
 const maxBodyValues = 10_000;
+const maxReferenceNameLength = 1024;
+const maxAuditedLength = 200;
 
 export const schemaTypes: readonly SchemaType[] = ['JSON', 'PROTOBUF', 'AVRO'];
 
@@ -131,7 +133,7 @@ export class ApiRequest {
   auditEvent(response: string): LogEvent {
     const { method, url, principal, host } = this.#request;
     const message = `schema registry ${method} ${url} by ${principal}`;
-    const details = [response.slice(0, 200)];
+    const details = [response.slice(0, maxAuditedLength)];
     return { event: 'admin-change', message, principal, host, api: `registry ${method}`, details };
   }
 
@@ -194,8 +196,9 @@ function parseReferences(references: unknown): Reference[] {
   }
   return references.map((reference: unknown) => {
     const { name, subject, version } = Object(reference) as JsonObject;
-    if (typeof name !== 'string' || name.length > 1024 || typeof subject !== 'string') {
-      invalid('INVALID_SCHEMA', 'reference', reference, 'a name of at most 1024 characters, a subject and a version');
+    if (typeof name !== 'string' || name.length > maxReferenceNameLength || typeof subject !== 'string') {
+      const expected = `a name of at most ${maxReferenceNameLength} characters, a subject and a version`;
+      invalid('INVALID_SCHEMA', 'reference', reference, expected);
     }
     const number = version === latest ? latest : integer(version, 'version of a reference', 'INVALID_SCHEMA');
     return { name, subject: subjectName(subject), version: number };

@@ -34,7 +34,7 @@ interface PartitionScan {
 
 export class PageBuilder {
   readonly #scans: ReadonlyMap<number, PartitionScan>;
-  readonly #sign: 1 | -1;
+  readonly #isForward: boolean;
   readonly #limits: PageLimits;
   readonly #entries: Entry[] = [];
   #isFull = false;
@@ -42,7 +42,7 @@ export class PageBuilder {
   constructor(ranges: ReadonlyMap<number, OffsetRange>, direction: Direction, limits: PageLimits) {
     const start = { rank: -Infinity, frontier: -Infinity, isClosed: false };
     this.#scans = new Map(Array.from(ranges, ([partition, range]) => [partition, { range, ...start }]));
-    this.#sign = direction === 'forward' ? 1 : -1;
+    this.#isForward = direction === 'forward';
     this.#limits = limits;
   }
 
@@ -65,12 +65,12 @@ export class PageBuilder {
   add(partition: number, matches: readonly RecordView[], last: Pick<RecordView, 'offset' | 'timestamp'>): void {
     const scan = this.#scans.get(partition);
     if (scan === undefined || scan.isClosed) return;
-    this.advance(partition, this.#sign === 1 ? last.offset + 1 : last.offset);
+    this.advance(partition, this.#isForward ? last.offset + 1 : last.offset);
     for (const view of matches) {
-      scan.rank = Math.max(scan.rank, this.#sign * view.timestamp);
+      scan.rank = Math.max(scan.rank, this.#rankOf(view));
       this.#entries.push({ view, characters: charactersOf(view), rank: scan.rank });
     }
-    scan.frontier = Math.max(scan.rank, this.#sign * last.timestamp);
+    scan.frontier = Math.max(scan.rank, this.#rankOf(last));
     if (matches.length > 0) this.#trim();
   }
 
@@ -80,8 +80,12 @@ export class PageBuilder {
     if (scan !== undefined && !scan.isClosed) this.#moveEdge(scan, edge);
   }
 
+  #rankOf({ timestamp }: Pick<RecordView, 'timestamp'>): number {
+    return this.#isForward ? timestamp : -timestamp;
+  }
+
   #moveEdge(scan: PartitionScan, edge: number): void {
-    scan.range = this.#sign === 1 ? { ...scan.range, from: edge } : { ...scan.range, to: edge };
+    scan.range = this.#isForward ? { ...scan.range, from: edge } : { ...scan.range, to: edge };
   }
 
   /** Sorts the page, and returns the records that exceed its limits to their partitions' ranges. */
@@ -98,7 +102,7 @@ export class PageBuilder {
     for (const { view } of this.#entries.splice(excess).reverse()) {
       const scan = this.#scans.get(view.partition);
       if (scan === undefined) continue;
-      this.#moveEdge(scan, this.#sign === 1 ? view.offset : view.offset + 1);
+      this.#moveEdge(scan, this.#isForward ? view.offset : view.offset + 1);
       scan.isClosed = true;
     }
   }

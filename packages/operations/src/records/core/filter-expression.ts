@@ -7,7 +7,7 @@
  *    field       key or value, followed by .name, ["name"], [0] or [*]; or header.name
  *    literal     "a JSON string", a number, or a word
  */
-import { contentOf, someValueAt, type PathStep } from './json-path.ts';
+import { contentOf, everyElement, someValueAt, type PathStep } from './json-path.ts';
 
 export interface Condition {
   readonly source: 'key' | 'value' | 'header';
@@ -33,6 +33,9 @@ export class FilterSyntaxError extends Error {
 }
 
 const maxConditions = 8;
+const maxNumberLength = 64;
+/** How much of the text after a syntax error its message quotes. */
+const excerptLength = 20;
 const quoted = String.raw`"(?:[^"\\]|\\.)*"`;
 const stepPattern = new RegExp(String.raw`\.[^\s.[\]=!<>"]+|\[(?:\d+|\*|${quoted})\]`, 'y');
 const literalPattern = new RegExp(String.raw`${quoted}|[^\s"'=<>][^\s"]*`, 'y');
@@ -80,7 +83,7 @@ function parseCondition(input: Input): Condition {
 function stepOf(text: string): PathStep {
   if (text.startsWith('.')) return text.slice(1);
   const inner = text.slice(1, -1);
-  if (inner === '*') return null;
+  if (inner === '*') return everyElement;
   return inner.startsWith('"') ? contentOf(inner) : Number(inner);
 }
 
@@ -106,7 +109,7 @@ function relationOf<T>(actual: T, expected: T): '<' | '=' | '>' {
 
 /** Parses a number. A long integer becomes a bigint, because IDs often exceed the precision of a double. */
 function numberOf(text: string): number | bigint | undefined {
-  if (text.length > 64 || !/^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text)) return undefined;
+  if (text.length > maxNumberLength || !/^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text)) return undefined;
   return /^-?\d{16,}$/.test(text) ? BigInt(text) : Number(text);
 }
 
@@ -132,7 +135,7 @@ class Input {
   }
 
   fail(expected: string): never {
-    const rest = this.#text.slice(this.#at, this.#at + 20).trim();
+    const rest = this.#text.slice(this.#at, this.#at + excerptLength).trim();
     const place = rest === '' ? 'at the end' : `at "${rest}"`;
     throw new FilterSyntaxError(`Invalid filter ${place}: expected ${expected}`);
   }

@@ -3,8 +3,10 @@
  * integers keep all their digits. The text is not validated: malformed or truncated JSON has fewer fields.
  */
 
-/** A field name, an array index, or null for every element of an array. */
-export type PathStep = string | number | null;
+export const everyElement = null;
+
+/** A field name, an array index, or every element of an array. */
+export type PathStep = string | number | typeof everyElement;
 
 /** The maximum number of fields and elements that one lookup visits. Nested values that it skips do not count. */
 const maxEntries = 20_000;
@@ -33,7 +35,7 @@ export function someValueAt(
     let at = skipSpace(json, start + 1);
     for (let index = 0; at < json.length && json[at] !== '}' && json[at] !== ']'; index++) {
       if (++entries > maxEntries) return json.length;
-      let isWanted = step === null || step === index;
+      let isWanted = step === everyElement || step === index;
       if (isObject) {
         const end = endOfValue(json, at);
         isWanted = contentOf(json.slice(at, end)) === step;
@@ -56,11 +58,12 @@ export function contentOf(token: string): string {
   return content.includes('\\') ? unescaped(token) : content;
 }
 
+const maxCheckedLength = 4096;
 const validString = /^"(?:[ !#-[\]-\uffff]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*"$/;
 
 function unescaped(token: string): string {
   // Check short strings first. A record can contain thousands of invalid ones, and each exception is expensive.
-  if (token.length < 4096 && !validString.test(token)) return token;
+  if (token.length < maxCheckedLength && !validString.test(token)) return token;
   try {
     return JSON.parse(token) as string;
   } catch {
