@@ -470,7 +470,11 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages/queues/src/core',
     sources: ['{interruptions,queue-core,queue-records,receipts,retention}.ts'],
   },
-  'queue-tables': { folder: 'packages/queues/src/core', sources: ['{hash-index,job-lists,job-table,schedules}.ts'] },
+  'queue-tables': {
+    folder: 'packages/queues/src/core',
+    sources: ['{hash-index,job-lists,job-table,schedules}.ts'],
+    tests: ['{hash-index,job-lists,job-table,queue-core.jobs,schedules}.test.ts'],
+  },
   'mirror-copy': {
     folder: 'packages/mirror/src/core',
     sources: ['{batch-builder,batch-encoder,checkpoint,fetched-batches,locator,mirrored-partition,offset-map}.ts'],
@@ -501,8 +505,8 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   },
   registry: {
     folder: 'packages/registry/src',
-    sources: ['core/{decisions,registry-state}.ts', 'registry-log.ts'],
-    tests: ['{registry-log,routes}.test.ts', 'core'],
+    sources: ['core/{api-request,decisions,queries,registry-state}.ts', 'registry-log.ts'],
+    tests: ['{registry-log,routes,schema-registry-api}.test.ts', 'core'],
   },
   operations: {
     folder: 'packages/operations/src',
@@ -539,6 +543,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages/client/src/consumer',
     sources: [
       'handlers/{batch-collector,batch-run,dead-letters,failure-policy,handler-run,run-loop}.ts',
+      'consumer.ts',
       'message-{batch,loop,stream}.ts',
       'transform',
     ],
@@ -547,12 +552,13 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'workers-and-tables': {
     folder: 'packages/client/src',
     sources: [
-      'queue/{job-runner,replacement-order,shared-adds,worker}.ts',
+      'queue/{job-runner,queue,replacement-order,shared-adds,worker}.ts',
       'share/share-{consumer,fetcher}.ts',
       'table/{log-reader,table}.ts',
     ],
     tests: ['{queue,share,table}/*.test.ts'],
   },
+  // Only integration tests run these files, so their mutants count as not covered.
   'mirror-requests': {
     folder: 'packages/mirror/src',
     sources: [
@@ -571,10 +577,11 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages',
     sources: [
       'cli/src/schemas/core',
+      'console/src/core/record-export.ts',
       'console/src/records/core',
       'operations/src/cluster/{accept-loss,reset-offsets}.ts',
       'operations/src/records/{record-filter,core/filter-expression,core/json-path}.ts',
     ],
-    tests: ['cli/src/schemas/core', 'console/src/records/core', 'operations/src/records'],
+    tests: ['cli/src/schemas/core', 'console/src/{core/record-export.test.ts,records/core}', 'operations/src/records'],
   },
 };
