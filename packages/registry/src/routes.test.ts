@@ -239,6 +239,15 @@ describe('lists and deletion', () => {
     expect(await call('GET /schemas/ids/2')).toEqual(error(40403));
   });
 
+  test('a subject is soft deleted first, and only once', async () => {
+    const { call } = startRegistry();
+    await call('POST /subjects/s/versions', record('R'));
+    expect(await call('DELETE /subjects/s?permanent=true')).toEqual(error(40405));
+    expect(await call('DELETE /subjects/s')).toEqual([1]);
+    expect(await call('DELETE /subjects/s')).toEqual(error(40404));
+    expect(await call('DELETE /subjects/s?permanent=true')).toEqual([1]);
+  });
+
   test('the hard deletion of a subject removes its settings', async () => {
     const registry = startRegistry();
     await registry.call('POST /subjects/s/versions', record('R'));

@@ -168,3 +168,40 @@ test('a fetch takes half of the free space, or the guaranteed share of its parti
   fill(buffers, 0, 100);
   expect(buffers.fetchLimits(2, 0)).toEqual({ maxBytes: 2000, partitionMaxBytes: 1000 });
 });
+
+test('a removed partition delivers none of its buffered records, and the fetcher learns of it', () => {
+  const buffers = assigned(2);
+  const removed = fill(buffers, 0, 1);
+  const changed = buffers.trackChanges();
+  changed.clear();
+  buffers.remove([removed]);
+  expect([buffers.take(1), buffers.assignment.get('orders')]).toEqual([undefined, [1]]);
+  // The share of the other partition has grown.
+  expect(changed).toEqual(new Set([removed, ...buffers.all]));
+});
+
+test('a partition is not fetched while it has buffered partitionFetchBytes', () => {
+  const buffers = assigned(1);
+  expect([1, 11_000].map((count) => buffers.hasSpace(fill(buffers, 0, count)))).toEqual([true, false]);
+});
+
+test('once the budget has space again, the fetcher learns of the partitions that it has held back', () => {
+  const buffers = assigned(4, 10_000);
+  const large = fill(buffers, 0, 100);
+  const heldBack = fill(buffers, 1, 20);
+  const changed = buffers.trackChanges();
+  changed.clear();
+  large.take(1);
+  expect(changed).not.toContain(heldBack);
+  large.seek(0);
+  expect(changed).toEqual(new Set([large, heldBack]));
+});
+
+test('a resumed partition wakes the fetcher and the handlers', async () => {
+  const buffers = assigned(1);
+  buffers.setPaused(true, 'orders');
+  await buffers.filled.wait();
+  const woken = [buffers.filled.wait(), new Promise<void>((resolve) => (buffers.onFetchable = resolve))];
+  buffers.setPaused(false, 'orders');
+  await expect(Promise.all(woken)).resolves.toHaveLength(2);
+});

@@ -138,11 +138,11 @@ test('a lease includes only its own offsets of its own partition', () => {
 });
 
 test('abandoned messages are skipped only from the first one, and when no handler runs', () => {
-  const buffer = bufferAt(0, batchOf([0, 1, 2]));
+  const buffer = bufferAt(1, batchOf([1, 2, 3]));
   const lease = must(buffer.take(9));
-  expect(buffer.skipAbandoned([0])).toBe(false);
+  expect(buffer.skipAbandoned([1])).toBe(false);
   lease.release();
-  expect([buffer.skipAbandoned([1]), buffer.skipAbandoned([1, 0]), buffer.committable]).toEqual([false, true, 2]);
+  expect([buffer.skipAbandoned([2]), buffer.skipAbandoned([2, 1]), buffer.committable]).toEqual([false, true, 3]);
 });
 
 test('a revocation waits for every lease, and for onAssigned', async () => {
@@ -179,4 +179,52 @@ test('a position keeps its first topic ID, and is validated again under another'
   expect([buffer.topicId, buffer.updateLeader({ leaderEpoch: 0 }, 'old')]).toEqual(['old', false]);
   buffer.updateLeader({ leaderEpoch: 0 }, 'new');
   expect(buffer.fetch.validatedEpoch).toBe(-1);
+});
+
+test('a lease of a lost partition makes no offset committable', () => {
+  const buffer = bufferAt(0, batchOf([0]));
+  const lease = must(buffer.take(1));
+  buffer.clearPosition();
+  lease.markProcessed();
+  expect([buffer.nextCommit, buffer.isDeliveredToEnd, takeAll(buffer)]).toEqual([undefined, false, undefined]);
+});
+
+test('a batch that a response repeats is delivered once', () => {
+  const buffer = bufferAt(0, batchOf([0]), batchOf([0]), batchOf([1, 2]));
+  expect(takeAll(buffer)).toEqual([0, 1, 2]);
+});
+
+test('a rewind fetches the records again if the handler has modified one in any batch', () => {
+  const buffer = bufferAt(1, ...[1, 2, 3].map((offset) => batchOf([offset], {}, Buffer.alloc(10_000))));
+  const lease = must(buffer.take(3));
+  lease.records[2]?.value?.write('b');
+  lease.markProcessed(1);
+  lease.release();
+  buffer.rewind();
+  expect([buffer.position, takeAll(buffer)]).toEqual([2, undefined]);
+});
+
+test('a batch that exceeds maxDecompressedBytes is reported, and not skipped', () => {
+  const buffer = bufferAt(0);
+  const records = Chunks.of(batchOf([0], { codec: 'gzip' }, Buffer.alloc(1000)));
+  const options = { isReadCommitted: true, fetchedBytes: 0, maxBufferedBytes: Infinity, maxDecompressedBytes: 999 };
+  buffer.accept({ records, abortedTransactions: null }, options);
+  expect(() => buffer.take(1)).toThrow(expect.objectContaining({ code: 'CORRUPT_MESSAGE' }));
+  expect(buffer.committable).toBe(0);
+});
+
+test('a lease ends after about 1 MiB, and the next one continues there', () => {
+  const buffer = bufferAt(0, ...[0, 1, 2, 3].map((offset) => batchOf([offset], {}, Buffer.alloc(512 * 1024))));
+  expect([takeAll(buffer), takeAll(buffer)]).toEqual([[0, 1, 2], [3]]);
+});
+
+test('small responses that are stored together keep their counts of records and bytes', () => {
+  const buffer = bufferAt(0, batchOf([0]));
+  const partial = batchOf([9]).subarray(0, 40);
+  for (const offset of [1, 2, 3]) accept(buffer, [batchOf([offset]), partial]);
+  const lease = must(buffer.take(9));
+  lease.release();
+  buffer.setPaused(true);
+  buffer.rewind();
+  expect(buffer).toMatchObject({ bufferedRecords: 4, bufferedBytes: 4 * batchOf([0]).length + 3 * partial.length });
 });

@@ -107,11 +107,13 @@ test('with transaction.version 1, each transaction registers a partition or grou
   await commit('a');
   await commit('b');
   await producer.transaction((transaction) => transaction.commitOffsets('billing', [offset]));
-  expect(broker.writes).toEqual([
-    ...['AddPartitionsToTxn', 'Produce invoices-0 a', 'EndTxn commit'],
-    ...['AddPartitionsToTxn', 'Produce invoices-0 b', 'EndTxn commit'],
-    ...['AddOffsetsToTxn', 'TxnOffsetCommit orders-0@1', 'EndTxn commit'],
-  ]);
+  expect(broker.writes).toEqual(
+    [
+      ['AddPartitionsToTxn', 'Produce invoices-0 a', 'EndTxn commit'],
+      ['AddPartitionsToTxn', 'Produce invoices-0 b', 'EndTxn commit'],
+      ['AddOffsetsToTxn', 'TxnOffsetCommit orders-0@1', 'EndTxn commit'],
+    ].flat(),
+  );
 });
 
 test('with transaction.version 1, nothing is written to a partition that was not registered', async () => {

@@ -71,7 +71,7 @@ test('a bulk does not overtake a single job that waits for others', async () => 
   expect(broker.writes).toEqual(['AddJobs 1', 'AddJobs 2 3']);
 });
 
-test('the requests of a large bulk name their predecessors, and a failure of the first one fails the call', async () => {
+test('the requests of a large bulk name their predecessors, and a failure of the first fails the call', async () => {
   const { broker, queue } = await start({ errorCode: ErrorCode.POLICY_VIOLATION });
   const jobs = Array.from({ length: maxJobsPerRequest + 1 }, (_, value) => ({ value }));
   await expect(queue.addBulk(jobs)).rejects.toMatchObject({ code: 'POLICY_VIOLATION' });

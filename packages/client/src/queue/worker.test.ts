@@ -32,7 +32,7 @@ async function start(values: string[], handler: JobHandler<unknown>, options: Wo
   return { broker, worker, lost, outcomes };
 }
 
-const failWith = (error: Error) => () => Promise.reject(error);
+const failWith = (reason: Error) => () => Promise.reject(reason);
 
 test.each<[string, keyof typeof JobOutcome, JobHandler<unknown>]>([
   ['resolves', 'COMPLETE', settle],
@@ -74,9 +74,8 @@ test('an outcome is repeated until it is confirmed, and a token is never offered
 
 test('each request lists the running jobs, and a job whose lock is lost is aborted and has no outcome', async () => {
   const handler: JobHandler<unknown> = async ({ value, signal }) => {
-    if (value === 2) return void lost.push(0);
-    await once(signal, 'abort');
-    worker.stop();
+    if (value === 2) lost.push(0);
+    else await once(signal, 'abort').then(() => worker.stop());
   };
   const { worker, lost, outcomes } = await start(['1', '2'], handler, { concurrency: 2 });
   await worker.closed;

@@ -132,3 +132,10 @@ test.each([
     expect(comparison).toMatchObject({ hasExpired, hasDiverged: !hasExpired, needsLaterRecords: !hasExpired });
   },
 );
+
+test.each(['onOnlyOnSource', 'onOnlyOnTarget'] as const)('a tombstone from %s explains a compacted value', (input) => {
+  const comparison = comparisonOf('compact');
+  comparison[input](record(2, 'a'), 0, 1000);
+  comparison[input](record(3, 'a', null), 0, 1000);
+  expect(comparison.difference).toBeUndefined();
+});

@@ -24,7 +24,7 @@ describe.each(['run', 'runBatches'] as const)('%s', (method) => {
     broker.append('orders-0', letters);
     const consumer = broker.kafka.consumer({ group: 'billing', topics: [orders], stopAtEnd: true });
     /** Handles the messages, and then closes the consumer, which commits. */
-    const consume = (handle: (value: string) => void, options: CommonRunOptions = {}): Promise<void> => {
+    const consume = async (handle: (value: string) => void, options: CommonRunOptions = {}): Promise<void> => {
       const ended =
         method === 'run'
           ? consumer.run(({ value }) => handle(value), options)
@@ -34,7 +34,11 @@ describe.each(['run', 'runBatches'] as const)('%s', (method) => {
                 batch.markProcessed(offset);
               }
             }, options);
-      return ended.finally(() => consumer.close());
+      try {
+        await ended;
+      } finally {
+        await consumer.close();
+      }
     };
     return { broker, consumer, consume };
   }

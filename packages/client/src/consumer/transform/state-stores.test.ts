@@ -30,11 +30,13 @@ test('a change is in the changelog before the offset that depends on it, and the
   await transform(broker);
   broker.append('orders-0', 'c');
   await transform(broker);
-  expect(broker.writes).toEqual([
-    ...['Produce changelog-0 a', 'TxnOffsetCommit orders-0@1', 'EndTxn commit'],
-    ...['Produce changelog-0 ab', 'TxnOffsetCommit orders-0@2', 'EndTxn commit'],
-    ...['Produce changelog-0 abc', 'TxnOffsetCommit orders-0@3', 'EndTxn commit'],
-  ]);
+  expect(broker.writes).toEqual(
+    [
+      ['Produce changelog-0 a', 'TxnOffsetCommit orders-0@1', 'EndTxn commit'],
+      ['Produce changelog-0 ab', 'TxnOffsetCommit orders-0@2', 'EndTxn commit'],
+      ['Produce changelog-0 abc', 'TxnOffsetCommit orders-0@3', 'EndTxn commit'],
+    ].flat(),
+  );
 });
 
 test('the changes of an aborted batch are not applied', async () => {

@@ -15,7 +15,7 @@ async function start() {
   const consumer = broker.kafka.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true });
   const producer = broker.kafka.producer({ transactionalId: 'invoicer' });
   /** Writes each batch as one record, and closes the consumer at the end. */
-  const transform = (afterSend: (batch: MessageBatch<Message>) => unknown = () => undefined): Promise<void> => {
+  const transform = async (afterSend: (batch: MessageBatch<Message>) => unknown = () => undefined): Promise<void> => {
     const ended = consumer.transform(
       producer,
       async (batch, transaction) => {
@@ -25,7 +25,11 @@ async function start() {
       },
       { maxWaitMs: 0 },
     );
-    return ended.finally(() => consumer.close());
+    try {
+      await ended;
+    } finally {
+      await consumer.close();
+    }
   };
   return { broker, consumer, transform };
 }
@@ -114,10 +118,12 @@ test('a batch is not repeated if its partition is lost and regained during the c
 test('the position of a seek is committed before its batch, in a transaction of its own', async () => {
   const { broker, consumer, transform } = await start();
   await transform(firstTime(() => consumer.seek('orders', 0, 1)));
-  expect(broker.writes.slice(committed.length)).toEqual([
-    ...['TxnOffsetCommit orders-0@1', 'EndTxn commit'],
-    ...['Produce invoices-0 b', 'TxnOffsetCommit orders-0@2', 'EndTxn commit'],
-  ]);
+  expect(broker.writes.slice(committed.length)).toEqual(
+    [
+      ['TxnOffsetCommit orders-0@1', 'EndTxn commit'],
+      ['Produce invoices-0 b', 'TxnOffsetCommit orders-0@2', 'EndTxn commit'],
+    ].flat(),
+  );
 });
 
 test('partitions that share a transaction each commit their own offset in it', async () => {

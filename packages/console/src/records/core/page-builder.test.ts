@@ -43,7 +43,7 @@ test.each([
   { direction: 'forward', records: 9, characters: 9, pages: ['abcdefg'] },
   { direction: 'forward', records: 3, characters: 9, pages: ['abc', 'def', 'g'] },
   { direction: 'forward', records: 9, characters: 2, pages: ['ab', 'cd', 'ef', 'g'] },
-  { direction: 'forward', records: 9, characters: 0, pages: [...'abcdefg'] },
+  { direction: 'forward', records: 9, characters: 0, pages: ['a', 'b', 'c', 'd', 'e', 'f', 'g'] },
   { direction: 'backward', records: 3, characters: 9, pages: ['gfe', 'dcb', 'a'] },
 ] as const)('each record is on exactly one page: $pages', ({ direction, pages, ...limits }) => {
   expect(pagesOf(direction, limits)).toEqual(pages);
