@@ -122,3 +122,11 @@ test('with transaction.version 1, nothing is written to a partition that was not
   await expect(commit('a')).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' });
   expect(broker.writes).toEqual(['AddPartitionsToTxn: TOPIC_AUTHORIZATION_FAILED', 'EndTxn abort']);
 });
+
+test('with transaction.version 1, no offset is written for a group that was not registered', async () => {
+  const { broker, producer } = await start({ transactionVersion: 1 });
+  broker.failNext(AddOffsetsToTxn, ErrorCode.GROUP_AUTHORIZATION_FAILED);
+  const ended = producer.transaction((transaction) => transaction.commitOffsets('billing', [offset]));
+  await expect(ended).rejects.toMatchObject({ code: 'GROUP_AUTHORIZATION_FAILED' });
+  expect(broker.requestsOf(TxnOffsetCommit)).toEqual([]);
+});
