@@ -473,7 +473,8 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'queue-tables': {
     folder: 'packages/queues/src/core',
     sources: ['{hash-index,job-lists,job-table,schedules}.ts'],
-    tests: ['{hash-index,job-lists,job-table,queue-core.jobs,schedules}.test.ts'],
+    // The tests of the index and the table, which check their growth, take over a minute in instrumented code.
+    tests: ['{job-lists,queue-core.jobs,schedules}.test.ts'],
   },
   'mirror-copy': {
     folder: 'packages/mirror/src/core',
