@@ -185,7 +185,7 @@ test('a partition is not fetched while it has buffered partitionFetchBytes', () 
   expect([1, 11_000].map((count) => buffers.hasSpace(fill(buffers, 0, count)))).toEqual([true, false]);
 });
 
-test('once the budget has space again, the fetcher learns of the partitions that it has held back', () => {
+test('once the budget has space again, the fetcher learns of the partitions that it has delayed', () => {
   const buffers = assigned(4, 10_000);
   const large = fill(buffers, 0, 100);
   const heldBack = fill(buffers, 1, 20);

@@ -23,14 +23,14 @@ async function setUp() {
 test.each([
   ['alice', 'secret', 'User:alice'],
   ['bob', 'hush', 'User:bob'],
-  ['alice', 'hush', 'nobody'],
-  ['bob', 'secret', 'nobody'],
-  ['mallory', 'secret', 'nobody'],
-  ['mallory', '', 'nobody'],
+  ['alice', 'hush', 'unknown'],
+  ['bob', 'secret', 'unknown'],
+  ['mallory', 'secret', 'unknown'],
+  ['mallory', '', 'unknown'],
 ])('%s with the password "%s" is authenticated as %s', async (user, password, principal) => {
   const { users } = await setUp();
   const verdict = await users.checkPassword(user, password);
-  expect('principal' in verdict ? verdict.principal : 'nobody').toBe(principal);
+  expect('principal' in verdict ? verdict.principal : 'unknown').toBe(principal);
 });
 
 test('a SCRAM user is no longer valid once the password is changed or deleted', async () => {
