@@ -6,7 +6,14 @@
 import { DiskError } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
-import { ErrorCode, ListOffsets, ProtocolError, type RequestOf, type ResponseInputOf } from '@tidelog/protocol';
+import {
+  ErrorCode,
+  IsolationLevel,
+  ListOffsets,
+  ProtocolError,
+  type RequestOf,
+  type ResponseInputOf,
+} from '@tidelog/protocol';
 import type { Authorizer } from '@tidelog/security';
 import { distinctPartitions } from '../requests/duplicate-items.ts';
 import type { ReadBound } from '../replication/replica.ts';
@@ -45,7 +52,6 @@ const specialTimestampSince = new Map([
   [earliestPendingUpload, 11],
 ]);
 const offsetNotAvailableSince = 5;
-const readCommitted = 1;
 /** The replica IDs of clients that are not brokers. */
 const regularConsumer = -1;
 const debugConsumer = -2;
@@ -108,7 +114,7 @@ async function lookUp(
   const { log } = replica;
   if (log === undefined) return failed(requested, ErrorCode.KAFKA_STORAGE_ERROR);
   const isConsumer = request.replicaId === regularConsumer;
-  const consumerBound = request.isolationLevel === readCommitted ? 'lastStableOffset' : 'highWatermark';
+  const consumerBound = request.isolationLevel === IsolationLevel.READ_COMMITTED ? 'lastStableOffset' : 'highWatermark';
   const bound: ReadBound = isConsumer ? consumerBound : 'logEnd';
   const isUnknown = isConsumer && !replica.core.isHighWatermarkCurrent;
   const version = context.apiVersion;

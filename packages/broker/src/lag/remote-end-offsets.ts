@@ -2,7 +2,7 @@
 import type { Millis, TopicPartition } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
-import { ErrorCode, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
+import { ErrorCode, IsolationLevel, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 
 /** The timeout is short, so that an unresponsive broker does not stall a metrics scrape. */
 const timeoutMs: Millis = 1000;
@@ -45,7 +45,11 @@ export const highWatermarks: EndOffsetQuery<TopicPartition> = async (leader, byT
     name,
     partitions: of.map(({ partition }) => ({ partitionIndex: partition, timestamp: latest })),
   }));
-  const response = await leader.send(ListOffsets, { replicaId: -1, isolationLevel: 0, topics }, { timeoutMs });
+  const response = await leader.send(
+    ListOffsets,
+    { replicaId: -1, isolationLevel: IsolationLevel.READ_UNCOMMITTED, topics },
+    { timeoutMs },
+  );
   for (const { name: topic, partitions } of response.topics) {
     for (const { partitionIndex: partition, errorCode, offset } of partitions) {
       if (errorCode === ErrorCode.NONE && offset >= 0) ends.set(partitionName({ topic, partition }), offset);

@@ -1,9 +1,9 @@
 /** Handles ConditionalAppend v0, the only way to write to the schema registry's topic. */
 import { schemaRegistryTopic } from '@tidelog/base';
 import { handler } from '@tidelog/net';
-import { ConditionalAppend, ErrorCode, readBatchHeader, type RequestOf } from '@tidelog/protocol';
+import { acksAll, ConditionalAppend, ErrorCode, readBatchHeader, type RequestOf } from '@tidelog/protocol';
 import { clusterResource, type Authorizer } from '@tidelog/security';
-import { acksAll, noEpoch } from '../replication/core/partition-events.ts';
+import { noEpoch } from '../replication/core/partition-events.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { Replicas } from '../replication/replicas.ts';
 import { PendingProduce } from './pending-produce.ts';

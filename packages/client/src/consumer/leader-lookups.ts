@@ -1,6 +1,6 @@
 /** Combines the offset lookups that partitions start together into one request per leader. */
 import { getOrCreate, must, type TopicPartition } from '@tidelog/base';
-import { ErrorCode, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
+import { ErrorCode, IsolationLevel, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { brokerError } from '../kafka-error.ts';
@@ -8,9 +8,6 @@ import { brokerError } from '../kafka-error.ts';
 /** The special timestamps of ListOffsets. */
 export const earliest = -2;
 export const latest = -1;
-/** The isolation levels of ListOffsets and Fetch. */
-export const readUncommitted = 0;
-export const readCommitted = 1;
 
 interface Result extends TopicPartition {
   readonly errorCode: number;
@@ -83,7 +80,8 @@ export function offsetLookups(cluster: Cluster, { isReadCommitted }: { isReadCom
       name,
       partitions: ofTopic.map(({ partition, timestamp }) => ({ partitionIndex: partition, timestamp })),
     }));
-    const request = { replicaId: -1, isolationLevel: isReadCommitted ? readCommitted : readUncommitted, topics };
+    const isolationLevel = isReadCommitted ? IsolationLevel.READ_COMMITTED : IsolationLevel.READ_UNCOMMITTED;
+    const request = { replicaId: -1, isolationLevel, topics };
     const response = await cluster.requestOnce(leader, ListOffsets, request, { routedPartitions: () => queries });
     return response.topics.flatMap(({ name: topic, partitions }) =>
       partitions.map((found) => ({ topic, partition: found.partitionIndex, ...found })),

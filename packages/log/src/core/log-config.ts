@@ -10,9 +10,7 @@ import {
   type EffectiveConfigs,
   type TopicConfigValues,
 } from '@tidelog/config';
-import { defaultMaxRecordsBytes } from '@tidelog/protocol';
-
-const maxJobBytes = 16 * 1024 * 1024;
+import { defaultMaxRecordsBytes, maxJobBytes } from '@tidelog/protocol';
 
 type CleanupPolicy = 'delete' | 'compact';
 type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';

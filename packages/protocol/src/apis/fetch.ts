@@ -2,6 +2,9 @@ import { brokerEndpoint } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, boolean, int16, int32, int64, int8, records, string, struct, uuid } from '../schema/field.ts';
 
+/** The values of `isolationLevel` in Fetch and ListOffsets (KIP-98). */
+export const IsolationLevel = { READ_UNCOMMITTED: 0, READ_COMMITTED: 1 } as const;
+
 /** Fetches record batches. Used by consumers, follower replicas and replicas of the metadata log. */
 // v4   adds the isolation level, last stable offset and aborted transactions
 // v5   adds the log start offset

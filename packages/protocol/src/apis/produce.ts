@@ -2,6 +2,9 @@ import { brokerEndpoint } from '../common-structs.ts';
 import { api } from '../schema/api.ts';
 import { array, int16, int32, int64, records, string, struct, uuid } from '../schema/field.ts';
 
+/** The `acks` of an append that waits for all in-sync replicas. */
+export const acksAll = -1;
+
 /** Appends record batches to the partitions that this broker leads. */
 // v3   adds the transactional ID; requires record format (magic) 2
 // v4   can return KAFKA_STORAGE_ERROR

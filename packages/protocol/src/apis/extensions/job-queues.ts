@@ -43,6 +43,8 @@ export const QueueAction = {
 
 /** The most jobs that one request can add, acquire, finish, list or alter. */
 export const maxJobsPerRequest = 500;
+/** The largest job, however high the topic's max.message.bytes is. */
+export const maxJobBytes: number = 16 * 1024 * 1024;
 export const maxReturnValueBytes = 4096;
 export const maxProgressBytes = 256;
 
