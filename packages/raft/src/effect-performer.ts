@@ -7,7 +7,7 @@ import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState, RaftEffect, RaftInput } from './core/events.ts';
 import type { LogBatch } from './core/log-batch.ts';
 import type { OutboundResponse, SentRequest } from './core/messages.ts';
-import type { PeerAddress } from './core/replica-key.ts';
+import type { PeerAddress } from './core/voters/replica-key.ts';
 import type { Delivery } from './delivery.ts';
 import type { DiskMonitor } from './disk-monitor.ts';
 import type { Send } from './history-check.ts';

@@ -9,7 +9,7 @@ import type { PartitionLog } from '@tidelog/log';
 import { ErrorCode } from '@tidelog/protocol';
 import type { LogBatch } from './core/log-batch.ts';
 import type { FetchRequest, SentRequest, SentResponse } from './core/messages.ts';
-import type { PeerAddress } from './core/replica-key.ts';
+import type { PeerAddress } from './core/voters/replica-key.ts';
 import { decodeBatches, encodeBatch } from './storage/batch-codec.ts';
 
 export type Send = (to: PeerAddress, request: SentRequest, onProgress: () => void) => Promise<SentResponse>;

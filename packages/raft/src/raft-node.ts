@@ -12,7 +12,7 @@ import type { OffsetAndEpoch } from './core/epoch-cache.ts';
 import type { QuorumState } from './core/events.ts';
 import type { OutboundResponse, ServedRequest } from './core/messages.ts';
 import { RaftCore } from './core/raft-core.ts';
-import { staticVoter, VoterSet } from './core/voter-set.ts';
+import { staticVoter, VoterSet } from './core/voters/voter-set.ts';
 import { Delivery } from './delivery.ts';
 import { DiskMonitor, type DiskFault } from './disk-monitor.ts';
 import { EffectLoop } from './effect-loop.ts';

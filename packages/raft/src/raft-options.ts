@@ -1,7 +1,7 @@
 /** The constructor options and the observable state of a RaftNode. */
 import type { Logger, Metrics, Uuid, World } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
-import type { Endpoint } from './core/replica-key.ts';
+import type { Endpoint } from './core/voters/replica-key.ts';
 import type { RoleName } from './core/states.ts';
 import type { DiskFault } from './disk-monitor.ts';
 import type { RaftConfig } from './raft-config.ts';

@@ -6,7 +6,7 @@
  * unknown, because the peer may have processed the request.
  */
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
-import type { PeerAddress } from './core/replica-key.ts';
+import type { PeerAddress } from './core/voters/replica-key.ts';
 
 /** The address of a peer. A negative node ID denotes a bootstrap server whose ID is not known yet. */
 export type Destination = PeerAddress;

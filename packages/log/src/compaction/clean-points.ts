@@ -4,7 +4,7 @@
  * The file is therefore written immediately whenever an offset decreases, a log is deleted or a compaction ends.
  */
 import { DiskError, type Disk } from '@tidelog/base';
-import { encodeOffsets, type CheckpointEntry } from '../core/checkpoint-text.ts';
+import { encodeOffsets, type CheckpointEntry } from '../core/recovery/checkpoint-text.ts';
 import { directoryFiles } from '../core/segment-names.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import { Semaphore } from '../shared/semaphore.ts';

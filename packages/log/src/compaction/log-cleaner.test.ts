@@ -2,7 +2,7 @@
 import { Chunks, must } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { decodeOffsets } from '../core/checkpoint-text.ts';
+import { decodeOffsets } from '../core/recovery/checkpoint-text.ts';
 import type { PartitionLog } from '../partition/partition-log.ts';
 import { Segment } from '../segment/segment.ts';
 import { FreeSpaceMonitor } from '../shared/free-space-monitor.ts';

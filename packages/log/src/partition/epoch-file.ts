@@ -3,7 +3,7 @@
  * batches above the recovery point, so appends do not wait for it.
  */
 import { DiskError } from '@tidelog/base';
-import { encodeEpochs } from '../core/checkpoint-text.ts';
+import { encodeEpochs } from '../core/recovery/checkpoint-text.ts';
 import type { LeaderEpochs } from '../core/leader-epochs.ts';
 import { epochFileName } from '../core/segment-names.ts';
 import type { FileQueue } from '../segment/file-queue.ts';

@@ -1,12 +1,12 @@
 /**
- * Owns a log's marker files; see the table in core/markers.ts. A value changes in memory at once, and its file follows
+ * Owns a log's marker files; see the table in markers.ts. A value changes in memory at once, and its file follows
  * in the log's FileQueue. Directory changes persist in order, so a marker is durable before any later change is.
  */
 import { DiskError, type LogOptions } from '@tidelog/base';
 import type { LogConfig } from '../core/log-config.ts';
 import type { LogOffsets } from '../core/log-offsets.ts';
 import type { LogSegments } from '../core/log-segments.ts';
-import { markerKindOf, markerNames, noMarkers, type MarkerKind, type Markers } from '../core/markers.ts';
+import { markerKindOf, markerNames, noMarkers, type MarkerKind, type Markers } from '../core/recovery/markers.ts';
 import type { FileStep } from '../segment/file-queue.ts';
 import type { Segment } from '../segment/segment.ts';
 import { removeAsync, renameIfExists, type LogFiles } from './segment-files.ts';

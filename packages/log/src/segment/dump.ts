@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { Chunks, type Disk } from '@tidelog/base';
 import { readBatchHeader, recordsOf, verifyCrc, type BatchHeader, type Record } from '@tidelog/protocol';
-import { decodeEpochs, decodePartitionMetadata } from '../core/checkpoint-text.ts';
+import { decodeEpochs, decodePartitionMetadata } from '../core/recovery/checkpoint-text.ts';
 import type { EpochStart } from '../core/leader-epochs.ts';
 import { batchAt, batchCountOf, type CachedBatch, type ProducerEntry } from '../core/producers/producer-entry.ts';
 import { decodeSnapshot } from '../core/producers/producer-snapshot.ts';

@@ -1,6 +1,6 @@
 /** The state that the logs in one directory share: whether the disk is online, and whether writes are synchronous. */
 import type { Disk, DiskError, Millis, Uuid } from '@tidelog/base';
-import type { CheckpointEntry } from '../core/checkpoint-text.ts';
+import type { CheckpointEntry } from '../core/recovery/checkpoint-text.ts';
 import type { FreeSpaceMonitor } from './free-space-monitor.ts';
 import { LogOfflineError } from './log-offline-error.ts';
 import { PendingReads } from '../segment/pending-reads.ts';

@@ -4,7 +4,7 @@
  * work on the log in the meantime.
  */
 import { DiskError, type DiskFile } from '@tidelog/base';
-import { markerKindOf } from '../core/markers.ts';
+import { markerKindOf } from '../core/recovery/markers.ts';
 import { epochFileName, parseFileName, partitionMetadataFileName, suffixes } from '../core/segment-names.ts';
 import type { LogState } from '../partition/log-state.ts';
 import { isMissing, type Segment } from '../segment/segment.ts';

@@ -3,7 +3,7 @@
  * fewest logs. It does not manage their files.
  */
 import { isSamePath, zeroUuid, type Logger, type TopicPartition, type Uuid } from '@tidelog/base';
-import type { CheckpointEntry } from '../core/checkpoint-text.ts';
+import type { CheckpointEntry } from '../core/recovery/checkpoint-text.ts';
 import type { FreeSpaceLevel } from '../core/free-space.ts';
 import { partitionDirectoryName } from '../core/segment-names.ts';
 import { DirectoryHealth, type LogDirectory } from '../shared/directory-health.ts';

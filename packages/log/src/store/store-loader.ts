@@ -3,7 +3,7 @@
  * cheap to open, so they are opened sequentially. Logs that need recovery are opened concurrently.
  */
 import { Scheduler, zeroUuid, type TopicPartition, type Uuid } from '@tidelog/base';
-import { decodePartitionMetadata } from '../core/checkpoint-text.ts';
+import { decodePartitionMetadata } from '../core/recovery/checkpoint-text.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import {
   isDeletedDirectory,

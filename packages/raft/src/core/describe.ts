@@ -4,7 +4,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { isCaughtUp } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import type { DescribedReplica, DescribeQuorumResponse } from './messages.ts';
-import { replicaName, type ReplicaKey } from './replica-key.ts';
+import { replicaName, type ReplicaKey } from './voters/replica-key.ts';
 import type { Leader } from './states.ts';
 
 export function handleDescribeQuorum(member: Member, token: number): void {

@@ -8,12 +8,12 @@
  */
 import { ErrorCode, errorName } from '@tidelog/protocol';
 import { canRunForElection } from './eligibility.ts';
-import { provisionalVoteError, votesNeeded } from './fresh-voter.ts';
+import { provisionalVoteError, votesNeeded } from './voters/fresh-voter.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { LeaderInfo, VoteRequest, VoteResponse } from './messages.ts';
 import { isUnreachable } from './quorum-wait.ts';
-import { mayBeReplica, sameReplica } from './replica-key.ts';
+import { mayBeReplica, sameReplica } from './voters/replica-key.ts';
 import type { Candidate, Prospective } from './states.ts';
 import {
   becomeCandidate,

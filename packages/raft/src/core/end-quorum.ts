@@ -9,7 +9,7 @@ import { canRunForElection } from './eligibility.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import type { Member } from './member.ts';
 import type { EndQuorumEpochRequest, EndQuorumEpochResponse } from './messages.ts';
-import { mayBeReplica } from './replica-key.ts';
+import { mayBeReplica } from './voters/replica-key.ts';
 import type { Resigned } from './states.ts';
 import { becomeProspective, becomeResigned, becomeUnattached } from './transitions.ts';
 

@@ -9,8 +9,8 @@
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
 import type { OutboundResponse, SentRequest, SentResponse, ServedRequest } from './messages.ts';
-import type { PeerAddress, ReplicaKey } from './replica-key.ts';
-import type { VoterSet } from './voter-set.ts';
+import type { PeerAddress, ReplicaKey } from './voters/replica-key.ts';
+import type { VoterSet } from './voters/voter-set.ts';
 
 /** The election state that must survive a crash. It is stored in the `quorum-state` file, as in Kafka. */
 export interface QuorumState {

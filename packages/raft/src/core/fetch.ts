@@ -5,7 +5,7 @@
  */
 import { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
-import { onVoterFetch } from './fresh-voter.ts';
+import { onVoterFetch } from './voters/fresh-voter.ts';
 import { recordContact, recordFetch, advanceHighWatermark } from './leader-progress.ts';
 import type { Member } from './member.ts';
 import type { FetchRequest, FetchSnapshotRequest } from './messages.ts';

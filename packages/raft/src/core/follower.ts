@@ -8,7 +8,7 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { learnLeader } from './election.ts';
 import { canRunForElection } from './eligibility.ts';
-import { participateOnceCaughtUp } from './fresh-voter.ts';
+import { participateOnceCaughtUp } from './voters/fresh-voter.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
 import { stopIfTruncationConflicts } from './log-conflict.ts';
 import type { Member } from './member.ts';
@@ -17,7 +17,7 @@ import { isUnreachable, onPeerFailed } from './quorum-wait.ts';
 import { beginTransfer, onLeaderSeen, pollTransfer } from './snapshot-fetch.ts';
 import type { Follower, Unattached } from './states.ts';
 import { becomeProspective, becomeUnattached } from './transitions.ts';
-import { pollVoterUpdate } from './voter-update.ts';
+import { pollVoterUpdate } from './voters/voter-update.ts';
 
 /**
  * Consecutive failed fetches after which the leader is considered lost. One failure may be just a closed connection.

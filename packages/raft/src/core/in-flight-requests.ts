@@ -3,7 +3,7 @@
  * failure is followed by a backoff. A state transition clears all requests and backoffs, so responses to requests from
  * an earlier state are ignored.
  */
-import type { PeerAddress } from './replica-key.ts';
+import type { PeerAddress } from './voters/replica-key.ts';
 import type { SentRequest } from './messages.ts';
 
 export interface InFlightRequest {

@@ -6,7 +6,7 @@
  * leader's own epoch (Raft 5.3 and 5.4.2).
  */
 import type { Member } from './member.ts';
-import { replicaName, type ReplicaKey } from './replica-key.ts';
+import { replicaName, type ReplicaKey } from './voters/replica-key.ts';
 import type { Leader, ReplicaProgress } from './states.ts';
 
 /** The leader stops tracking an observer that has not fetched for this long. */

@@ -2,7 +2,7 @@ import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { endpointsOf, keyOf, memberIn, ScriptedMember, type ScriptedOptions } from '../testing/scripted-member.ts';
 import type { FetchRequest, FetchSnapshotRequest } from './messages.ts';
-import { supportedKraftVersions } from './voter-set.ts';
+import { supportedKraftVersions } from './voters/voter-set.ts';
 
 /** Returns a leader that has synced offsets 10 to 12 in its own epoch, and has committed nothing. */
 function syncedLeader(options?: ScriptedOptions): ScriptedMember {

@@ -14,10 +14,10 @@ import { advanceHighWatermark, expireObservers } from './leader-progress.ts';
 import type { LogBatch } from './log-batch.ts';
 import type { Member } from './member.ts';
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from './messages.ts';
-import { addressOn, mayBeReplica } from './replica-key.ts';
+import { addressOn, mayBeReplica } from './voters/replica-key.ts';
 import type { Leader } from './states.ts';
 import { becomeFollower, becomeResigned, becomeUnattached } from './transitions.ts';
-import { pollVoterChange } from './voter-change.ts';
+import { pollVoterChange } from './voters/voter-change.ts';
 
 export function pollLeader(member: Member, role: Leader): void {
   advanceHighWatermark(member, role);

@@ -3,8 +3,8 @@
  * reads. The state machine passes the payload on to the log without inspecting it.
  */
 import type { Chunks } from '@tidelog/base';
-import type { ReplicaKey } from './replica-key.ts';
-import type { VoterSet } from './voter-set.ts';
+import type { ReplicaKey } from './voters/replica-key.ts';
+import type { VoterSet } from './voters/voter-set.ts';
 
 export interface LogBatch {
   readonly baseOffset: number;

@@ -8,7 +8,7 @@
 import { assert } from '@tidelog/base';
 import { EpochCache, type EpochEntry, type OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
-import { History, VoterSet, type At } from './voter-set.ts';
+import { History, VoterSet, type At } from './voters/voter-set.ts';
 
 /** The ID of the bootstrap snapshot that formatting writes. It is never transferred to another replica. */
 export const bootstrapSnapshot: OffsetAndEpoch = { offset: 0, epoch: 0 };

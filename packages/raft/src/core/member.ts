@@ -17,7 +17,7 @@ import {
   type Endpoint,
   type PeerAddress,
   type ReplicaKey,
-} from './replica-key.ts';
+} from './voters/replica-key.ts';
 import type { RoleState } from './states.ts';
 
 const maxBackoffDoublings = 10;

@@ -6,8 +6,8 @@ import type { ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
 import type { LogBatch } from './log-batch.ts';
 import type { RejectedVotes } from './rejected-votes.ts';
-import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
-import type { VersionRange } from './voter-set.ts';
+import type { Endpoint, PeerAddress, ReplicaKey } from './voters/replica-key.ts';
+import type { VersionRange } from './voters/voter-set.ts';
 
 /** The error code and current leader, which every response includes. The ID and epoch are -1 if unknown. */
 export interface LeaderInfo {

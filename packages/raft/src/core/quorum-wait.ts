@@ -4,10 +4,10 @@
  */
 import { addressText } from '@tidelog/base';
 import { ErrorCode, errorName } from '@tidelog/protocol';
-import { provisionalVoteError } from './fresh-voter.ts';
+import { provisionalVoteError } from './voters/fresh-voter.ts';
 import type { Member, PeerStatus } from './member.ts';
 import type { SentResponse } from './messages.ts';
-import type { PeerAddress } from './replica-key.ts';
+import type { PeerAddress } from './voters/replica-key.ts';
 
 const firstWarningMs = 5000;
 const repeatWarningMs = 30_000;

@@ -35,7 +35,7 @@ import type { LogView } from './log-view.ts';
 import { Member, noQuorumState, type CoreOptions } from './member.ts';
 import type { SentResponse, ServedRequest } from './messages.ts';
 import { onPeerFailed, onPeerResponded, pollQuorumWait } from './quorum-wait.ts';
-import type { PeerAddress } from './replica-key.ts';
+import type { PeerAddress } from './voters/replica-key.ts';
 import {
   onFetchSnapshotResponse,
   onSnapshotInstalled,
@@ -57,8 +57,8 @@ import {
   onApiVersionsResponse,
   planKraftVersion,
   upgradeKraftVersion,
-} from './voter-change.ts';
-import { onVoterChangeResponse } from './voter-update.ts';
+} from './voters/voter-change.ts';
+import { onVoterChangeResponse } from './voters/voter-update.ts';
 
 /** The maximum number of state transitions that one input may cause. Exceeding it indicates a transition loop. */
 const maxTransitions = 10;

@@ -13,7 +13,7 @@ import type { Member } from './member.ts';
 import type { FetchSnapshotResponse } from './messages.ts';
 import { onQuorumReached } from './quorum-wait.ts';
 import type { Follower, SnapshotTransfer } from './states.ts';
-import type { VoterSet } from './voter-set.ts';
+import type { VoterSet } from './voters/voter-set.ts';
 
 export function beginTransfer(member: Member, role: Follower, id: OffsetAndEpoch): void {
   if (id.offset < 0 || id.epoch < 0 || id.epoch > role.epoch) {

@@ -4,8 +4,8 @@
  */
 import type { FetchRequest } from './messages.ts';
 import type { OffsetAndEpoch } from './epoch-cache.ts';
-import type { PeerAddress, ReplicaKey, Endpoint } from './replica-key.ts';
-import type { VersionRange } from './voter-set.ts';
+import type { PeerAddress, ReplicaKey, Endpoint } from './voters/replica-key.ts';
+import type { VersionRange } from './voters/voter-set.ts';
 
 /** The member knows the current epoch but has no leader to fetch from. */
 export interface Unattached {

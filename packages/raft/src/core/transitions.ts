@@ -22,7 +22,7 @@ import { addProgress, checkQuorumFactor } from './leader-progress.ts';
 import type { ControlRecord } from './log-batch.ts';
 import { voteOf, type Member } from './member.ts';
 import { onQuorumReached } from './quorum-wait.ts';
-import type { Endpoint, PeerAddress, ReplicaKey } from './replica-key.ts';
+import type { Endpoint, PeerAddress, ReplicaKey } from './voters/replica-key.ts';
 import type { Follower, Leader, RoleState } from './states.ts';
 
 export function becomeUnattached(

@@ -2,7 +2,7 @@
 import { metadataTopic, metadataTopicId } from '@tidelog/base';
 import { ErrorCode } from '@tidelog/protocol';
 import type { LeaderInfo } from '../core/messages.ts';
-import type { Endpoint } from '../core/replica-key.ts';
+import type { Endpoint } from '../core/voters/replica-key.ts';
 
 /** Returns the only partition in a message, or undefined unless it has exactly one partition of the metadata topic. */
 export function onlyPartition<T>(

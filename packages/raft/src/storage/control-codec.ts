@@ -13,7 +13,7 @@ import {
   type ControlRecordName,
 } from '@tidelog/protocol';
 import type { ControlRecord } from '../core/log-batch.ts';
-import { supportedKraftVersions, VoterSet } from '../core/voter-set.ts';
+import { supportedKraftVersions, VoterSet } from '../core/voters/voter-set.ts';
 
 interface ControlPayload {
   readonly type: ControlRecordName;

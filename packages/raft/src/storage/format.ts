@@ -5,8 +5,8 @@
  */
 import type { World } from '@tidelog/base';
 import { bootstrapSnapshot } from '../core/log-view.ts';
-import type { Endpoint, ReplicaKey } from '../core/replica-key.ts';
-import { supportedKraftVersions, VoterSet } from '../core/voter-set.ts';
+import type { Endpoint, ReplicaKey } from '../core/voters/replica-key.ts';
+import { supportedKraftVersions, VoterSet } from '../core/voters/voter-set.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 export interface FormatOptions {

@@ -2,7 +2,7 @@
 import { Chunks, must, type World } from '@tidelog/base';
 import { dumpSegment } from '@tidelog/log';
 import type { ControlRecord } from '../core/log-batch.ts';
-import type { Voter } from '../core/voter-set.ts';
+import type { Voter } from '../core/voters/voter-set.ts';
 import { decodeBatches } from './batch-codec.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 

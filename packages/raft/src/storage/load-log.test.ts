@@ -5,7 +5,7 @@ import { TestWorld } from '@tidelog/log/testing';
 import { expect, test } from 'vitest';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { ControlRecord } from '../core/log-batch.ts';
-import { VoterSet } from '../core/voter-set.ts';
+import { VoterSet } from '../core/voters/voter-set.ts';
 import { memoryWorld } from '../testing/node-fixture.ts';
 import { batchAt, votersOf } from '../testing/scripted-member.ts';
 import { openStoredLog } from '../testing/stored-log.ts';

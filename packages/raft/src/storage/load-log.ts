@@ -6,7 +6,7 @@ import type { EpochEndOffset, PartitionLog } from '@tidelog/log';
 import { batchesOf } from '@tidelog/protocol';
 import type { EpochEntry, OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { InitialLog } from '../core/log-view.ts';
-import type { At, VoterSet } from '../core/voter-set.ts';
+import type { At, VoterSet } from '../core/voters/voter-set.ts';
 import { readControls } from './control-codec.ts';
 import { corruptMetadataError } from './corrupt-metadata.ts';
 import type { SnapshotStore } from './snapshot-store.ts';

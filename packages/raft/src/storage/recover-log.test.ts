@@ -2,7 +2,7 @@ import { zeroUuid } from '@tidelog/base';
 import { atEachStep, TestWorld } from '@tidelog/log/testing';
 import { expect, test } from 'vitest';
 import { recoveryEpochGap } from '../core/log-conflict.ts';
-import { VoterSet } from '../core/voter-set.ts';
+import { VoterSet } from '../core/voters/voter-set.ts';
 import { votersOf } from '../testing/scripted-member.ts';
 import { openStoredLog } from '../testing/stored-log.ts';
 import { ConflictMarker, LogConflictError } from './conflict-marker.ts';

@@ -6,7 +6,7 @@
 import { Chunks } from '@tidelog/base';
 import { batchHeaderLength, readBatchHeader, recordsOf, verifyCrc, type BatchSlice } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
-import type { VoterSet } from '../core/voter-set.ts';
+import type { VoterSet } from '../core/voters/voter-set.ts';
 import type { SnapshotReader } from '../raft-listener.ts';
 import { readControls } from './control-codec.ts';
 

@@ -2,7 +2,7 @@ import { Chunks } from '@tidelog/base';
 import { atEachStep, TestWorld } from '@tidelog/log/testing';
 import { batchesOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { VoterSet } from '../core/voter-set.ts';
+import { VoterSet } from '../core/voters/voter-set.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 
 const id = { offset: 12, epoch: 3 };

@@ -7,7 +7,7 @@ import type { Disk } from '@tidelog/base';
 import { buildBatch } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from '../core/epoch-cache.ts';
 import type { ControlRecord } from '../core/log-batch.ts';
-import type { VoterSet } from '../core/voter-set.ts';
+import type { VoterSet } from '../core/voters/voter-set.ts';
 import { buildControls } from './control-codec.ts';
 import { withFile } from './with-file.ts';
 

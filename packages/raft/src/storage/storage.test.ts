@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { zeroUuid } from '@tidelog/base';
 import { TestWorld } from '@tidelog/log/testing';
 import { memoryWorld } from '../testing/node-fixture.ts';
-import { VoterSet } from '../core/voter-set.ts';
+import { VoterSet } from '../core/voters/voter-set.ts';
 import { CommittedOffsetFile } from './committed-offset-file.ts';
 import { QuorumStateFile } from './quorum-state-file.ts';
 import { SnapshotStore } from './snapshot-store.ts';

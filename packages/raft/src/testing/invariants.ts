@@ -3,8 +3,8 @@
  */
 import type { LogBatch } from '../core/log-batch.ts';
 import type { RaftCore } from '../core/raft-core.ts';
-import { mayBeReplica } from '../core/replica-key.ts';
-import type { VoterSet } from '../core/voter-set.ts';
+import { mayBeReplica } from '../core/voters/replica-key.ts';
+import type { VoterSet } from '../core/voters/voter-set.ts';
 
 interface MemberView {
   readonly name: string;

@@ -11,7 +11,7 @@ import {
 } from '@tidelog/base';
 import { defaultLogConfig, LogStore } from '@tidelog/log';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
-import type { Endpoint } from '../core/replica-key.ts';
+import type { Endpoint } from '../core/voters/replica-key.ts';
 import type { RaftRequestContext } from '../handlers.ts';
 import type { RaftConfig } from '../raft-config.ts';
 import { defaultRaftConfig } from '../raft-config.ts';

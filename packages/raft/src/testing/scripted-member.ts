@@ -16,9 +16,9 @@ import type {
   VoteResponse,
 } from '../core/messages.ts';
 import { RaftCore } from '../core/raft-core.ts';
-import type { Endpoint, ReplicaKey } from '../core/replica-key.ts';
+import type { Endpoint, ReplicaKey } from '../core/voters/replica-key.ts';
 import type { RoleName } from '../core/states.ts';
-import { supportedKraftVersions, VoterSet } from '../core/voter-set.ts';
+import { supportedKraftVersions, VoterSet } from '../core/voters/voter-set.ts';
 import { defaultRaftConfig } from '../raft-config.ts';
 import { describeEffect } from './trace-lines.ts';
 

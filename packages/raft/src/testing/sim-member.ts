@@ -6,8 +6,8 @@ import type { LogBatch } from '../core/log-batch.ts';
 import type { InitialLog } from '../core/log-view.ts';
 import type { CoreConfig } from '../core/member.ts';
 import { RaftCore } from '../core/raft-core.ts';
-import type { PeerAddress, ReplicaKey } from '../core/replica-key.ts';
-import { VoterSet, type At } from '../core/voter-set.ts';
+import type { PeerAddress, ReplicaKey } from '../core/voters/replica-key.ts';
+import { VoterSet, type At } from '../core/voters/voter-set.ts';
 
 export interface SimSnapshot {
   readonly id: OffsetAndEpoch;

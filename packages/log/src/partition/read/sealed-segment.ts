@@ -1,6 +1,6 @@
 /** Reads an inactive segment for its upload to remote storage. */
 import { Chunks } from '@tidelog/base';
-import { emptyBatches } from '../../core/loss.ts';
+import { emptyBatches } from '../../core/recovery/loss.ts';
 import { isValidSnapshot } from '../../core/producers/producer-snapshot.ts';
 import type { AbortedEntry } from '../../core/producers/transaction-index.ts';
 import { BatchScan } from '../../segment/batch-scan.ts';

@@ -8,7 +8,7 @@
  */
 import { crc32c, DiskError } from '@tidelog/base';
 import { verifyCrc } from '@tidelog/protocol';
-import { decodeEpochs } from '../../core/checkpoint-text.ts';
+import { decodeEpochs } from '../../core/recovery/checkpoint-text.ts';
 import { LeaderEpochs } from '../../core/leader-epochs.ts';
 import type { Producers } from '../../core/producers/producers.ts';
 import { suffixes } from '../../core/segment-names.ts';

@@ -1,5 +1,5 @@
 /**
- * Opens a log from its directory, by applying the plans of core/interrupted-operations.ts and core/load-plan.ts.
+ * Opens a log from its directory, by applying the plans of interrupted-operations.ts and load-plan.ts in core/recovery.
  *
  *   clean up ─▶ plan the load ─▶ scan the segments ─▶ plan the repair ─▶ record the losses
  *
@@ -7,7 +7,7 @@
  * Otherwise the scan is a recovery; see log-recovery.ts.
  */
 import { DiskError, must, type Disk } from '@tidelog/base';
-import { committedSegments, planCleanup } from '../../core/interrupted-operations.ts';
+import { committedSegments, planCleanup } from '../../core/recovery/interrupted-operations.ts';
 import {
   assertLoaded,
   planLoad,
@@ -15,7 +15,7 @@ import {
   type LoadPlan,
   type LogCheckpoints,
   type Scan,
-} from '../../core/load-plan.ts';
+} from '../../core/recovery/load-plan.ts';
 import { offsetName, suffixes } from '../../core/segment-names.ts';
 import { BatchScan } from '../../segment/batch-scan.ts';
 import { LogOfflineError } from '../../shared/log-offline-error.ts';

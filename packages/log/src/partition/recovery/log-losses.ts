@@ -2,8 +2,8 @@
 import type { LogConfig } from '../../core/log-config.ts';
 import type { LogOffsets } from '../../core/log-offsets.ts';
 import type { LogSegments } from '../../core/log-segments.ts';
-import { planLoss, type Copies, type LossPlan } from '../../core/loss-plan.ts';
-import { coveringRange, hasLoss, withRange, type Loss, type LostRange } from '../../core/loss.ts';
+import { planLoss, type Copies, type LossPlan } from '../../core/recovery/loss-plan.ts';
+import { coveringRange, hasLoss, withRange, type Loss, type LostRange } from '../../core/recovery/loss.ts';
 import type { Segment } from '../../segment/segment.ts';
 import { CorruptLogError } from '../../shared/log-offline-error.ts';
 import type { LogMarkers } from '../log-markers.ts';

@@ -11,7 +11,7 @@ import { Chunks, crc32c, DiskError, must, Scheduler } from '@tidelog/base';
 import { batchHeaderLength, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
 import { currentMagic } from '../../core/batch-layout.ts';
 import type { EpochStart } from '../../core/leader-epochs.ts';
-import { planSegment } from '../../core/load-plan.ts';
+import { planSegment } from '../../core/recovery/load-plan.ts';
 import { snapshotEntries } from '../../core/producers/producer-snapshot.ts';
 import { Producers } from '../../core/producers/producers.ts';
 import { suffixes } from '../../core/segment-names.ts';

@@ -19,8 +19,8 @@ import {
 } from '@tidelog/protocol';
 import { readMarker } from '../../core/admission.ts';
 import { currentMagic, headerField } from '../../core/batch-layout.ts';
-import { emptyBatches, type LostRange } from '../../core/loss.ts';
-import { markerKindOf } from '../../core/markers.ts';
+import { emptyBatches, type LostRange } from '../../core/recovery/loss.ts';
+import { markerKindOf } from '../../core/recovery/markers.ts';
 import { deletedDirectoryName, offsetName, strayDirectoryName, suffixes } from '../../core/segment-names.ts';
 import type { Segment } from '../../segment/segment.ts';
 import { LogOfflineError } from '../../shared/log-offline-error.ts';

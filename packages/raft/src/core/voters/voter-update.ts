@@ -6,10 +6,10 @@
  * that is not a voter adds itself, after removing any entry with its old directory ID.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import { learnLeader } from './election.ts';
-import type { Member } from './member.ts';
-import type { SentRequest, VoterChangeResponse } from './messages.ts';
-import type { Follower } from './states.ts';
+import { learnLeader } from '../election.ts';
+import type { Member } from '../member.ts';
+import type { SentRequest, VoterChangeResponse } from '../messages.ts';
+import type { Follower } from '../states.ts';
 import { sameVoter, supportedKraftVersions } from './voter-set.ts';
 
 export function pollVoterUpdate(member: Member, role: Follower): void {

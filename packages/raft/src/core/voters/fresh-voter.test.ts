@@ -1,6 +1,6 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { batchAt, endpointsOf, keyOf, memberIn } from '../testing/scripted-member.ts';
+import { batchAt, endpointsOf, keyOf, memberIn } from '../../testing/scripted-member.ts';
 import { provisionalVoteError } from './fresh-voter.ts';
 import { supportedKraftVersions } from './voter-set.ts';
 

@@ -1,6 +1,6 @@
 import { zeroUuid } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { keyOf, votersOf } from '../testing/scripted-member.ts';
+import { keyOf, votersOf } from '../../testing/scripted-member.ts';
 import { History, sameVoter, supportedKraftVersions } from './voter-set.ts';
 
 const endpoint = { name: 'CONTROLLER', host: 'a', port: 1 };

@@ -1,8 +1,14 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
-import { defaultRaftConfig } from '../raft-config.ts';
-import { endpointsOf, keyOf, memberIn, type ScriptedMember, type ScriptedOptions } from '../testing/scripted-member.ts';
-import type { AddVoterRequest, UpdateVoterRequest } from './messages.ts';
+import { defaultRaftConfig } from '../../raft-config.ts';
+import {
+  endpointsOf,
+  keyOf,
+  memberIn,
+  type ScriptedMember,
+  type ScriptedOptions,
+} from '../../testing/scripted-member.ts';
+import type { AddVoterRequest, UpdateVoterRequest } from '../messages.ts';
 import { supportedKraftVersions } from './voter-set.ts';
 
 /** Returns a leader of the voters 1 to 3 that has committed its first record, at offset 10. */

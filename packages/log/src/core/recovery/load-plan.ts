@@ -4,10 +4,10 @@
  * log-loader.ts and log-recovery.ts apply the plans. See docs/design/storage.md#loading-a-log.
  */
 import { assert, type LogOptions } from '@tidelog/base';
-import type { FoundOffsets } from './log-offsets.ts';
+import type { FoundOffsets } from '../log-offsets.ts';
 import { withRange, type LostRange } from './loss.ts';
 import { markerKindOf, readMarkers, type Markers } from './markers.ts';
-import { parseFileName, suffixes } from './segment-names.ts';
+import { parseFileName, suffixes } from '../segment-names.ts';
 
 /** The entries for one log, from its directory's checkpoint files. */
 export interface LogCheckpoints {

@@ -3,8 +3,8 @@
  * marker. A checkpoint has a version line, a count line and one line per entry. An invalid file decodes as undefined.
  */
 import { crc32c, unknownFormat, type TopicPartition } from '@tidelog/base';
-import type { EpochStart } from './leader-epochs.ts';
-import { partitionDirectoryName } from './segment-names.ts';
+import type { EpochStart } from '../leader-epochs.ts';
+import { partitionDirectoryName } from '../segment-names.ts';
 
 export interface CheckpointEntry extends TopicPartition {
   readonly offset: number;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { assertLoaded, planLoad, planRepair, planSegment, type LogCheckpoints, type Scan } from './load-plan.ts';
-import { offsetName } from './segment-names.ts';
+import { offsetName } from '../segment-names.ts';
 
 type Given = Partial<LogCheckpoints> & { readonly isRaftLog?: boolean; readonly isPrunedLocally?: boolean };
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { committedSegments, planCleanup } from './interrupted-operations.ts';
-import { offsetName } from './segment-names.ts';
+import { offsetName } from '../segment-names.ts';
 
 /** The tests write file names without their leading zeros. */
 const namesOf = (text: string) => text.split(' ').map((name) => name.replace(/^\d+/, (base) => offsetName(+base)));

@@ -6,20 +6,20 @@
  * can raise the size of the majority, so commits could otherwise stall while waiting for the new voter.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import { checkLeaderRequest } from './fetch.ts';
-import type { InFlightRequest } from './in-flight-requests.ts';
-import { appendControl } from './leader-append.ts';
-import { addProgress, checkQuorumFactor, isCaughtUp, isHighWatermarkKnown } from './leader-progress.ts';
-import type { Member } from './member.ts';
+import { checkLeaderRequest } from '../fetch.ts';
+import type { InFlightRequest } from '../in-flight-requests.ts';
+import { appendControl } from '../leader-append.ts';
+import { addProgress, checkQuorumFactor, isCaughtUp, isHighWatermarkKnown } from '../leader-progress.ts';
+import type { Member } from '../member.ts';
 import type {
   AddVoterRequest,
   ApiVersionsResponse,
   RemoveVoterRequest,
   UpdateVoterRequest,
   VoterChangeResponse,
-} from './messages.ts';
+} from '../messages.ts';
 import { addressOn, mayBeReplica, replicaName } from './replica-key.ts';
-import type { Leader, VoterChange } from './states.ts';
+import type { Leader, VoterChange } from '../states.ts';
 import { supportedKraftVersions, type VersionRange, type Voter, type VoterSet } from './voter-set.ts';
 
 type ChangeKind = VoterChangeResponse['kind'];

@@ -22,9 +22,9 @@
  * node's in-flight messages.
  */
 import { ErrorCode } from '@tidelog/protocol';
-import type { Member } from './member.ts';
-import type { FetchRequest } from './messages.ts';
-import type { Follower, Leader } from './states.ts';
+import type { Member } from '../member.ts';
+import type { FetchRequest } from '../messages.ts';
+import type { Follower, Leader } from '../states.ts';
 
 export const provisionalVoteError: ErrorCode = ErrorCode.REPLICA_NOT_AVAILABLE;
 

@@ -3,7 +3,7 @@
  * the cleaner writes `.cleaned` files, renames them to `.swap` to commit them, deletes the old segments, and then drops
  * the suffix. A deleted file has the suffix `.deleted` until it is removed.
  */
-import { parseFileName, suffixes } from './segment-names.ts';
+import { parseFileName, suffixes } from '../segment-names.ts';
 
 /** The changes must be applied in the order of the fields, and of each list. */
 export interface CleanupPlan {
