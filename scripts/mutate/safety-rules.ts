@@ -191,6 +191,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     sources: ['verify-backup.ts'],
     tests: ['verify-backup.test.ts'],
   },
+  'node-disk': { folder: 'packages/base/src/node', sources: ['node-disk.ts'], tests: ['node-disk.test.ts'] },
   'log-config': { folder: 'packages/log/src/core', sources: ['log-config.ts'], tests: ['log-config.test.ts'] },
   'server-storage': {
     folder: 'packages/server/src',
@@ -500,7 +501,8 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'broker-access': {
     folder: 'packages/broker/src',
     sources: [
-      'api/groups/{consumer-groups,group-admin,heartbeat-check}.ts',
+      'api/groups/{classic-groups,consumer-groups,group-admin,heartbeat-check}.ts',
+      'api/transactions/transaction-authorization.ts',
       'api/share-groups/share-group-offsets.ts',
       'api/share-state',
       'forwarding',
@@ -528,10 +530,16 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     sources: [
       'handlers/{batch-collector,batch-run,dead-letters,failure-policy,handler-run,run-loop}.ts',
       'consumer.ts',
+      'record-decoder.ts',
+      '../serde/invalid-record.ts',
       'message-{batch,loop,stream}.ts',
       'transform',
     ],
     tests: ['consumer.test.ts', 'handlers', 'transform'],
+  },
+  kafkajs: {
+    folder: 'packages/kafkajs/src',
+    sources: ['consumer/{batch-work,commits,group-run}.ts', 'producer/{partitioners,send-queue,transaction}.ts'],
   },
   'workers-and-tables': {
     folder: 'packages/client/src',
@@ -547,6 +555,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages/mirror/src',
     sources: [
       '{acl-sync,copier,copy-round,cutover,group-sync,journal,kept-offsets,standby,topic-planner,topic-sync}.ts',
+      'verify.ts',
     ],
   },
   credentials: {
@@ -561,7 +570,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     folder: 'packages',
     sources: [
       'cli/src/schemas/core',
-      'console/src/core/record-export.ts',
+      'console/src/{admin/viewer,core/record-export}.ts',
       'console/src/records/core',
       'operations/src/cluster/{accept-loss,reset-offsets}.ts',
       'operations/src/records/{record-filter,core/filter-expression,core/json-path}.ts',
