@@ -24,12 +24,12 @@ async function setUp(leaders: number[], clientVersion = 2) {
   });
   const job = { isCancelled: false, results: [] as object[] };
   const wait = () => replicas.time.advance(retryMs);
-  const commit = (producerId: number) => {
+  const commit = (producerId: number, partitions = new Map([['t', [...leaders.keys()]]])) => {
     writer.write({
       transactionalId: 'payments',
       ending: { producerId, producerEpoch: 3, clientVersion } as Transaction,
       isCommit: true,
-      partitions: new Map([['t', [...leaders.keys()]]]),
+      partitions,
       coordinatorEpoch: 5,
       isCancelled: () => job.isCancelled,
       onWritten: (result) => void job.results.push(result),
@@ -88,6 +88,31 @@ test('a marker is retried if the response is lost or does not mention it', async
   await wait();
   await respond(9, ErrorCode.NONE);
   expect([job.results, inFlight()]).toEqual([[], [2]]);
+});
+
+test('each marker in a request gets the result of its own producer, topic and partition', async () => {
+  const { replicas, peers, wait, commit, respond } = await setUp([2]);
+  replicas.createTopic('u', [2, 2]);
+  const partitions = new Map(Object.entries({ u: [0, 1], t: [0] }));
+  // These markers queue up behind the request in flight, and share the next one.
+  await commit(8, partitions);
+  await commit(9, partitions);
+  await respond(0, ErrorCode.NONE);
+  const written = (partitionIndex: number) => ({ partitionIndex, errorCode: ErrorCode.NONE });
+  const topicsWith = (errorCode: ErrorCode) => [
+    { name: 'u', partitions: [{ partitionIndex: 0, errorCode }, written(1)] },
+    { name: 't', partitions: [written(0)] },
+  ];
+  peers.respond(WriteTxnMarkers, {
+    markers: [
+      { producerId: 8, topics: topicsWith(ErrorCode.REQUEST_TIMED_OUT) },
+      { producerId: 9, topics: topicsWith(ErrorCode.NONE) },
+    ],
+  });
+  await wait();
+  expect(peers.inFlight).toMatchObject([
+    { request: { markers: [{ producerId: 8, topics: [{ name: 'u', partitionIndexes: [0] }] }] } },
+  ]);
 });
 
 test('a marker without a leader waits until its topic is deleted', async () => {
