@@ -243,21 +243,22 @@ it('takes only a new process with the clean shutdown of an earlier epoch for a r
   expect(check(2, { previousBrokerEpoch: 0 })).toBe(false);
 });
 
+const secondDirectory = randomUuid(random);
+const newDirectory = randomUuid(random);
+
 it.each([
-  [2, [1]],
-  [1, []],
-])('a broker that returns with %i of its 2 directories leaves a FULL replica with the ELR %j', (count, elr) => {
+  ['the same directories', [directory, secondDirectory], [1]],
+  ['an added directory', [newDirectory, directory, secondDirectory], [1]],
+  ['a missing directory', [directory], []],
+  ['a replaced directory', [directory, newDirectory], []],
+])('a FULL replica stays in the ELR only if its broker returns with every directory: %s', (_, logDirs, elr) => {
   const harness = new CoreHarness();
-  const logDirs = [directory, randomUuid(random)];
-  harness.bringUp([1], { logDirs });
+  harness.bringUp([1], { logDirs: [directory, secondDirectory] });
   harness.bringUp([2]);
   const { topicId = '' } = harness.createTopic('t', { assignments: [[1, 2]], configs: { 'min.insync.replicas': '2' } });
   harness.expireSessions(1);
   const directories = harness.partition('t').directories.with(0, DirectoryId.FULL);
   harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, directories }]);
-  harness.register(1, {
-    logDirs: logDirs.slice(0, count),
-    previousBrokerEpoch: harness.state.image.cluster.brokerEpoch(1),
-  });
+  harness.register(1, { logDirs, previousBrokerEpoch: harness.state.image.cluster.brokerEpoch(1) });
   expect(harness.partition('t').elr).toEqual(elr);
 });
