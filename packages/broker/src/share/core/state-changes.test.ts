@@ -34,6 +34,29 @@ test('the delivery count of an expired lock survives a failed write and a leader
   expect(rangesText(harness.fetch())).toBe('0-3#2');
 });
 
+test.each([true, false])('a lock that expires during a write is in the next write (isPersisted=%s)', (isPersisted) => {
+  const harness = withAcquired();
+  const update = harness.core.changes.beginWrite();
+  harness.advance(30_000);
+  if (isPersisted) harness.store(update);
+  harness.core.onWritten({ isPersisted }, harness.now);
+  harness.write();
+  harness.reload();
+  expect(rangesText(harness.fetch())).toBe('0-3#2');
+});
+
+test('the retry of a failed write does not undo a later change of the same records', () => {
+  const harness = withAcquired();
+  harness.advance(30_000);
+  harness.core.changes.beginWrite();
+  harness.fetch();
+  harness.advance(30_000);
+  harness.core.onWritten({ isPersisted: false }, harness.now);
+  harness.write();
+  harness.reload();
+  expect(rangesText(harness.fetch())).toBe('0-3#3');
+});
+
 test('released records do not merge with the finished records around them', () => {
   const harness = new ShareCoreHarness();
   harness.append(2, { isVisible: false });
