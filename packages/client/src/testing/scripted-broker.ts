@@ -147,6 +147,11 @@ export class ScriptedBroker {
     this.#nextAssignment = partitions;
   }
 
+  /** Gives the member a new epoch with its next heartbeat, as the end of a rebalance does. */
+  bumpMemberEpoch(): void {
+    this.#memberEpoch++;
+  }
+
   requestsOf<A extends Api>(api: A): RequestOf<A>[] {
     return getOrCreate(this.#requests, api, () => []) as RequestOf<A>[];
   }

@@ -64,6 +64,28 @@ test('an offset that was queued before the partition was lost keeps its member e
   expect(broker.requestsOf(OffsetCommit).map((request) => request.generationIdOrMemberEpoch)).toEqual([1, 1]);
 });
 
+test.each([
+  { partitions: [0], epoch: 2 },
+  { partitions: [0, 1], epoch: 1 },
+])('a queued commit gets the new epoch only if it lost no partition: $partitions', async ({ partitions, epoch }) => {
+  const { broker, consumer, commitAt } = await start();
+  const assign = (assigned: number[]): Promise<void> => {
+    broker.assign(assigned);
+    return until(() => consumer.assignment.get('orders')?.length === assigned.length);
+  };
+  await assign([0, 1]);
+  const queued: Promise<void>[] = [];
+  void broker.delayNext(OffsetCommit, async () => {
+    queued.push(consumer.commit(partitions.map((partition) => ({ topic: 'orders', partition, offset: 0 }))));
+    await assign([0]);
+    broker.bumpMemberEpoch();
+    await until(() => consumer.groupMetadata?.epoch === 2);
+  });
+  await commitAt(1);
+  await Promise.all(queued);
+  expect(broker.requestsOf(OffsetCommit).map((request) => request.generationIdOrMemberEpoch)).toEqual([1, epoch]);
+});
+
 test('a queued commit of the processed offsets fails if the partition is lost', async () => {
   const { broker, consumer, commitAt, rejoin } = await start();
   void broker.delayNext(OffsetCommit, rejoin);
