@@ -41,6 +41,9 @@ import { SnapshotError } from './storage/snapshot-file.ts';
 import { SnapshotStore } from './storage/snapshot-store.ts';
 import type { Destination } from './transport.ts';
 
+/** Bootstrap servers have negative node IDs, as in Kafka. -1 means no node. */
+const firstBootstrapNodeId = -2;
+
 interface Running {
   readonly core: RaftCore;
   readonly loop: EffectLoop;
@@ -530,7 +533,7 @@ function bootstrapServersOf({ voters, listeners }: RaftNodeOptions): Destination
     listeners.some((own) => own.host === host && own.port === port);
   return voters.servers
     .filter(({ host, port }) => !isOwn(host, port))
-    .map(({ host, port }, i) => ({ nodeId: -2 - i, host, port }));
+    .map(({ host, port }, i) => ({ nodeId: firstBootstrapNodeId - i, host, port }));
 }
 
 function votersOf({ voters, listenerName }: RaftNodeOptions): VoterSet {

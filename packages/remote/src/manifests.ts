@@ -16,6 +16,9 @@ import type { ObjectFormat } from './format/object-format.ts';
 import type { RemoteSegment } from './format/segment-format.ts';
 import type { Stamp } from './format/stamp.ts';
 
+/** This many leader epochs count as one segment toward the size of the cache. */
+const epochsPerCacheEntry = 8;
+
 interface ManifestChange {
   readonly partition: RemotePartition;
   /** The manifest to extend. Without it, the new manifest contains only `append`. */
@@ -45,7 +48,7 @@ export class Manifests {
     this.#manifests = this.#cacheOf<Manifest>(
       manifestFormat,
       maxCachedEntries,
-      ({ pages, segments, epochs }) => pages.length + segments.length + Math.ceil(epochs.length / 8),
+      ({ pages, segments, epochs }) => pages.length + segments.length + Math.ceil(epochs.length / epochsPerCacheEntry),
     );
     this.#pages = this.#cacheOf<PageContent>(pageFormat, maxCachedEntries, ({ segments }) => segments.length);
   }

@@ -36,6 +36,10 @@ const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
 const defaultThreadPoolSize = 4;
 const privateMode = 0o600;
+const privateDirectoryMode = 0o700;
+const defaultMode = 0o666;
+/** SQLite's result code for a database that another process has locked. */
+const sqliteBusy = 5;
 const readChunkBytes = 64 * 1024;
 const { O_RDONLY, O_RDWR, O_CREAT, O_NONBLOCK } = fs.constants;
 const openFlags: Record<OpenMode, number> = { read: O_RDONLY, write: O_RDWR | O_CREAT };
@@ -98,7 +102,7 @@ export class NodeDisk implements Disk {
   makePrivate(directory: string): void {
     this.#privateDirectories.add(resolve(directory));
     attempt(directory, () => {
-      fs.chmodSync(directory, 0o700);
+      fs.chmodSync(directory, privateDirectoryMode);
       for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
         if (entry.isFile()) fs.chmodSync(join(directory, entry.name), privateMode);
       }
@@ -236,7 +240,7 @@ export class NodeDisk implements Disk {
       database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
     } catch (error) {
       database.close();
-      if ((error as { errcode?: number }).errcode === 5) return false;
+      if ((error as { errcode?: number }).errcode === sqliteBusy) return false;
       throw diskError(path, error);
     }
     this.#locks.set(path, database);
@@ -258,7 +262,7 @@ export class NodeDisk implements Disk {
   }
 
   #modeFor(path: string): number {
-    return this.#privateDirectories.has(resolve(dirname(path))) ? privateMode : 0o666;
+    return this.#privateDirectories.has(resolve(dirname(path))) ? privateMode : defaultMode;
   }
 }
 
@@ -452,7 +456,7 @@ function retryWhileInUse(path: string, operation: () => void): void {
       return attempt(path, operation);
     } catch (error) {
       if (!isInUse(error)) throw error;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)), 0, 0, delayMs);
     }
   }
   attempt(path, operation);
@@ -538,7 +542,7 @@ const nodeCachedRead: () => CachedRead | undefined = optionalSystemCalls(bind);
 function bind({ dlopen, getRawPointer }: typeof Ffi): CachedRead {
   const { preadv2 } = dlopen(null, signatures).functions;
   // A `struct iovec`: the address and the length of the destination.
-  const iovec = new BigUint64Array(new ArrayBuffer(16));
+  const iovec = new BigUint64Array(new ArrayBuffer(2 * BigUint64Array.BYTES_PER_ELEMENT));
   return (file, position, into) => {
     const length = BigInt(into.length);
     iovec[0] = getRawPointer(into);

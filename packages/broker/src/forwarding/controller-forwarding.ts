@@ -132,16 +132,18 @@ function* decodeResponse<A extends Api>(api: A, bytes: Buffer, version: number):
   return (yield* api.response.decodeInSteps(chunks, version, end)) as ResponseOf<A>;
 }
 
+const ipv6Bytes = 16;
+
 /** Encodes an IP address as 4 or 16 bytes, like Java's InetAddress.getAddress(). */
 function addressBytes(address: string): Buffer {
   const ipv4 = /(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address);
   if (ipv4 !== null) return Buffer.from(ipv4.slice(1).map(Number));
-  const bytes = Buffer.alloc(16);
+  const bytes = Buffer.alloc(ipv6Bytes);
   const [head = '', tail = ''] = address.split('%')[0]?.split('::') ?? [];
   const groups = (part: string): number[] => (part === '' ? [] : part.split(':').map((group) => parseInt(group, 16)));
   groups(head).forEach((group, i) => bytes.writeUInt16BE(group & 0xffff, i * 2));
   groups(tail)
     .toReversed()
-    .forEach((group, i) => bytes.writeUInt16BE(group & 0xffff, 14 - i * 2));
+    .forEach((group, i) => bytes.writeUInt16BE(group & 0xffff, ipv6Bytes - (i + 1) * 2));
   return bytes;
 }

@@ -4,6 +4,7 @@ import { attributeBits, batchHeaderLength, RecordCursor, writeBatchHeader, type 
 import type { LogBatch } from './core/log-scan.ts';
 import type { OffsetRange } from './core/range-list.ts';
 
+const bytesPerPosition = 8;
 /** The index has the position of every 64th record. */
 const indexInterval = 64;
 const recordsPerStep = 4096;
@@ -41,7 +42,7 @@ export class IndexedBatch {
 
   /** The memory that the batch keeps. A decompressor's buffer can be larger than its output. */
   get retainedBytes(): number {
-    return this.#records.buffer.byteLength + 8 * this.#positions.length;
+    return this.#records.buffer.byteLength + bytesPerPosition * this.#positions.length;
   }
 
   /** Returns the end of the longest range from `firstOffset` that fits into `maxBytes`. The first record is exempt. */

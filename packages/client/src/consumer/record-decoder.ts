@@ -123,9 +123,10 @@ export class RecordDecoder<Holder> {
     const text = `deserialization failed; retrying${hint}`;
     this.#log.write('warn', 'retry', { partition: source.name, offset: record.offset, err }, text);
     this.#options.onRetry?.(holder);
-    const { signal } = (pending.backoff ??= new AbortController());
+    pending.backoff ??= new AbortController();
     const waitMs = backoffMs(failures, backoff, world.random);
-    await sleep(world, waitMs, signal).catch(() => undefined);
+    // The caller checks whether the record is still wanted, which is the only reason for an abort.
+    await sleep(world, waitMs, pending.backoff.signal).catch(() => undefined);
   }
 
   #isWanted(pending: PendingRecord<Holder>): boolean {

@@ -6,6 +6,7 @@ import { Chunks } from '@tidelog/base';
 import { readMarker } from '../core/admission.ts';
 import type { CleaningPlan } from '../core/compaction/candidates.ts';
 import { CleanedTransactions } from '../core/compaction/cleaned-transactions.ts';
+import { hashKeyBytes } from '../core/compaction/key-hash.ts';
 import { KeyCollector, KeyMap } from '../core/compaction/key-map.ts';
 import type { AbortedEntry } from '../core/producers/transaction-index.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -37,7 +38,7 @@ export class MapBuilder {
       expectedKeys: plan.firstUncleanableOffset - plan.firstDirtyOffset,
       bufferBytes: config.dedupeBufferBytes,
       loadFactor: config.loadFactor,
-      hashKey: state.context.world.random.bytes(16),
+      hashKey: state.context.world.random.bytes(hashKeyBytes),
     });
   }
 

@@ -19,6 +19,9 @@ import type { FileChecksum } from '../core/segment-summary.ts';
 import type { FileQueue } from './file-queue.ts';
 import type { IndexCache } from './index-cache.ts';
 
+const minTailEntries = 8;
+const tailGrowthFactor = 4;
+
 /** Each entry ends with its value, an int32. */
 const valueBytes = 4;
 
@@ -96,7 +99,8 @@ export class IndexFile {
   append(key: number, value: number): void {
     if ((this.#tailCount + 1) * this.entryBytes > this.#tail.length) {
       // A buffer from Node's pool would keep 64 KiB in memory for as long as the segment is active.
-      const bigger = Buffer.allocUnsafeSlow(Math.max(8 * this.entryBytes, this.#tail.length * 4));
+      const capacity = Math.max(minTailEntries * this.entryBytes, tailGrowthFactor * this.#tail.length);
+      const bigger = Buffer.allocUnsafeSlow(capacity);
       this.#tail.copy(bigger);
       this.#tail = bigger;
     }

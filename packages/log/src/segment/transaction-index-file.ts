@@ -16,6 +16,7 @@ import {
 import type { FileQueue } from './file-queue.ts';
 import { spillEntries } from './index-file.ts';
 
+const minBufferEntries = 8;
 const noBytes = Buffer.alloc(0);
 
 export class TransactionIndexFile {
@@ -65,7 +66,7 @@ export class TransactionIndexFile {
 
   add(entry: AbortedEntry): void {
     if (this.#size === this.#bytes.length) {
-      const bigger = Buffer.alloc(Math.max(8 * txnEntryBytes, this.#size * 2));
+      const bigger = Buffer.alloc(Math.max(minBufferEntries * txnEntryBytes, this.#size * 2));
       this.#bytes.copy(bigger);
       this.#bytes = bigger;
     }

@@ -31,6 +31,8 @@ import { LogMove, type MoveProgress } from './log-move.ts';
 import type { LogRemover } from './log-remover.ts';
 import type { OpenLog } from './store-loader.ts';
 
+const uniqueIdBytes = 16;
+
 export interface LogMovesOptions {
   readonly context: LogContext;
   readonly metrics: Metrics | undefined;
@@ -125,7 +127,8 @@ export class LogMoves {
       this.#preferred.set(name, destination);
       return ErrorCode.REPLICA_NOT_AVAILABLE;
     }
-    const move = new LogMove(open, destination, context.world.random.bytes(16).toString('hex'), remover);
+    const uniqueId = context.world.random.bytes(uniqueIdBytes).toString('hex');
+    const move = new LogMove(open, destination, uniqueId, remover);
     if (move.futurePath.length - destination.path.length - 1 > maxNameBytes) return ErrorCode.INVALID_TOPIC_EXCEPTION;
     const created = move.create();
     this.#cancel(earlier);

@@ -26,6 +26,9 @@ import type { OffsetMap } from './offset-map.ts';
 import { problemOf, reasons, remedies, type Problem } from './problems.ts';
 import { gapsKey } from './topic-settings.ts';
 
+const transientBackoff = { baseMs: 100, maxMs: 1000 };
+const lastingBackoff = { baseMs: 100, maxMs: 10_000 };
+
 interface Failure {
   readonly problem: Problem;
   /** The count of consecutive failures. */
@@ -362,7 +365,7 @@ export class MirroredPartition {
   onFailure(error: unknown, now: Millis): void {
     const problem = this.problemOf(error);
     const count = (this.#failure?.count ?? 0) + 1;
-    const delayMs = backoffMs(count, { baseMs: 100, maxMs: problem.isTransient === true ? 1000 : 10_000 });
+    const delayMs = backoffMs(count, problem.isTransient === true ? transientBackoff : lastingBackoff);
     this.#failure = { problem, count, retryAt: now + delayMs };
     this.#locatedAt = undefined;
   }

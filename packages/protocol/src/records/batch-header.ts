@@ -65,18 +65,18 @@ export class BatchHeader {
   /** Parses the header at position `at`. The caller must ensure that 61 bytes are available. */
   constructor(bytes: Buffer, at: number) {
     this.baseOffset = int64(bytes, at);
-    this.batchLength = int32(bytes, at + 8);
-    this.partitionLeaderEpoch = int32(bytes, at + 12);
-    this.magic = (byte(bytes, at + 16) << 24) >> 24;
-    this.crc = int32(bytes, at + 17) >>> 0;
-    this.attributes = int16(bytes, at + 21);
-    this.lastOffsetDelta = int32(bytes, at + 23);
-    this.baseTimestamp = int64(bytes, at + 27);
-    this.maxTimestamp = int64(bytes, at + 35);
-    this.producerId = int64(bytes, at + 43);
-    this.producerEpoch = int16(bytes, at + 51);
-    this.baseSequence = int32(bytes, at + 53);
-    this.recordCount = int32(bytes, at + 57);
+    this.batchLength = int32(bytes, at + headerField.batchLength);
+    this.partitionLeaderEpoch = int32(bytes, at + headerField.partitionLeaderEpoch);
+    this.magic = (byte(bytes, at + headerField.magic) << 24) >> 24;
+    this.crc = int32(bytes, at + headerField.crc) >>> 0;
+    this.attributes = int16(bytes, at + headerField.attributes);
+    this.lastOffsetDelta = int32(bytes, at + headerField.lastOffsetDelta);
+    this.baseTimestamp = int64(bytes, at + headerField.baseTimestamp);
+    this.maxTimestamp = int64(bytes, at + headerField.maxTimestamp);
+    this.producerId = int64(bytes, at + headerField.producerId);
+    this.producerEpoch = int16(bytes, at + headerField.producerEpoch);
+    this.baseSequence = int32(bytes, at + headerField.baseSequence);
+    this.recordCount = int32(bytes, at + headerField.recordCount);
   }
 
   /** The size of the whole batch, including the header. */

@@ -7,6 +7,9 @@
  */
 import { buildBatch } from './batch-builder.ts';
 
+const keyBytes = 4;
+const markerValueBytes = 6;
+
 const ControlRecordType = {
   ABORT: 0,
   COMMIT: 1,
@@ -31,7 +34,7 @@ export interface ControlRecordKey {
 
 /** Parses the key of a control record. Returns undefined if the key is malformed. */
 export function readControlRecord(key: Buffer | null): ControlRecordKey | undefined {
-  if (key === null || key.length < 4) return undefined;
+  if (key === null || key.length < keyBytes) return undefined;
   const version = key.readInt16BE(0);
   const type = key.readInt16BE(2);
   if (version < 0) return undefined;
@@ -40,7 +43,7 @@ export function readControlRecord(key: Buffer | null): ControlRecordKey | undefi
 
 /** Parses the value of a transaction marker. Returns undefined if the value is malformed. */
 export function readEndTxnMarker(value: Buffer | null): { version: number; coordinatorEpoch: number } | undefined {
-  if (value === null || value.length < 6 || value.readInt16BE(0) < 0) return undefined;
+  if (value === null || value.length < markerValueBytes || value.readInt16BE(0) < 0) return undefined;
   return { version: value.readInt16BE(0), coordinatorEpoch: value.readInt32BE(2) };
 }
 
@@ -57,7 +60,7 @@ export interface EndTxnMarkerInput {
 /** Builds the control batch with the commit or abort marker that ends a transaction in one partition. */
 export function buildEndTxnMarker(input: EndTxnMarkerInput): Buffer {
   const { producerId, producerEpoch, coordinatorEpoch, committed, timestamp } = input;
-  const value = Buffer.alloc(6);
+  const value = Buffer.alloc(markerValueBytes);
   value.writeInt32BE(coordinatorEpoch, 2);
   const key = controlRecordKey(committed ? 'COMMIT' : 'ABORT');
   return buildBatch({
@@ -97,7 +100,7 @@ export function buildControlBatch(input: ControlBatchInput): Buffer {
 
 /** Encodes the key for a control record type. */
 function controlRecordKey(name: ControlRecordName): Buffer {
-  const key = Buffer.alloc(4);
+  const key = Buffer.alloc(keyBytes);
   key.writeInt16BE(ControlRecordType[name], 2);
   return key;
 }

@@ -9,6 +9,7 @@ import { crc32c, DiskError, type Disk } from '@tidelog/base';
 import { withFile } from './with-file.ts';
 
 const offsetDigits = 20;
+const crcDigits = 8;
 
 export class CommittedOffsetFile {
   readonly #disk: Disk;
@@ -57,5 +58,6 @@ export class CommittedOffsetFile {
 
 function encode(offset: number): Buffer {
   const digits = String(offset).padStart(offsetDigits, '0');
-  return Buffer.from(`${digits} ${crc32c(Buffer.from(digits)).toString(16).padStart(8, '0')}\n`);
+  const crc = crc32c(Buffer.from(digits)).toString(16).padStart(crcDigits, '0');
+  return Buffer.from(`${digits} ${crc}\n`);
 }

@@ -15,10 +15,12 @@ import { writeSnapshot, type SnapshotInput } from './snapshot-writer.ts';
 import { withFile } from './with-file.ts';
 
 const suffix = '.checkpoint';
+const offsetDigits = 20;
+const epochDigits = 10;
 const pattern = /^(\d{20})-(\d{10})\.checkpoint$/;
 
 function snapshotName({ offset, epoch }: OffsetAndEpoch): string {
-  return `${String(offset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}${suffix}`;
+  return `${String(offset).padStart(offsetDigits, '0')}-${String(epoch).padStart(epochDigits, '0')}${suffix}`;
 }
 
 function snapshotIds(names: readonly string[]): OffsetAndEpoch[] {

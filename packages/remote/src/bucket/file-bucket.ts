@@ -23,6 +23,7 @@ import { partsOf } from './object-body.ts';
 const uploadsDirectory = '.uploads';
 /** An unfinished upload of this age belongs to a process that has crashed. */
 const abandonedAfterMs: Millis = 24 * 60 * 60 * 1000;
+const uploadIdBytes = 12;
 /** On a busy broker, each sequential disk operation waits for a whole event loop iteration. */
 const concurrentStats = 16;
 
@@ -68,7 +69,8 @@ export class FileBucket implements Bucket {
   put(key: string, body: ObjectBody, { signal }: BucketCallOptions = {}): Promise<void> {
     return this.#attempt(key, async () => {
       const disk = this.#disk;
-      const temporary = join(this.#root, uploadsDirectory, this.#world.random.bytes(12).toString('hex'));
+      const uploadId = this.#world.random.bytes(uploadIdBytes).toString('hex');
+      const temporary = join(this.#root, uploadsDirectory, uploadId);
       const path = join(this.#root, key);
       await disk.makeDirectoryAsync(dirname(temporary));
       try {

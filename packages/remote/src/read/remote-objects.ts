@@ -21,6 +21,12 @@ import type { Manifests } from '../manifests.ts';
 import { ChunkCache, type CachedChunk, type Download } from './chunk-cache.ts';
 import { isSkipped, Miss, PendingLoads, type ReadContext } from './pending-loads.ts';
 
+/** What a footer without chunks counts toward `maxFooterEntries`. */
+const footerOverheadEntries = 8;
+const maxCurrentSegments = 16 * 1024;
+/** The part of the cache that one prefetch may fill. */
+const maxPrefetchFraction = 1 / 8;
+
 export interface RemoteObjectsOptions {
   readonly world: Pick<World, 'clock'>;
   /** Closing it stops all retries. */
@@ -65,13 +71,14 @@ export class RemoteObjects {
   readonly #footers = new LRUCache<string, SegmentFooter>({
     maxSize: maxFooterEntries,
     // The cache would drop a larger footer, and its reader would download it again and again.
-    sizeCalculation: ({ chunks, aborted }) => Math.min(8 + chunks.length + aborted.length, maxFooterEntries),
+    sizeCalculation: ({ chunks, aborted }) =>
+      Math.min(footerOverheadEntries + chunks.length + aborted.length, maxFooterEntries),
   });
   /**
    * The segment that was last read through each manifest. A consumer of many long partitions would otherwise need more
    * manifests than their cache holds, and download them again for every chunk.
    */
-  readonly #currentSegments = new LRUCache<string, RemoteSegment>({ max: 16 * 1024 });
+  readonly #currentSegments = new LRUCache<string, RemoteSegment>({ max: maxCurrentSegments });
 
   constructor({ world, deadlines, bucket, manifests, cacheBytes, maxBytesPerSecond }: RemoteObjectsOptions) {
     this.cache = new ChunkCache(cacheBytes, world.clock, deadlines);
@@ -168,7 +175,8 @@ export class RemoteObjects {
     const isKnown = (id: string): boolean => this.cache.use(id) !== undefined || this.#loads.has(id);
     if (isKnown(idOf(segment, chunk))) return true;
     const rest = footer.chunks.slice(footer.chunks.indexOf(chunk));
-    const fitting = rest.slice(0, countFitting(rest, Math.min(maxDownloadBytes, this.cache.capacity / 8)));
+    const maxBytes = Math.min(maxDownloadBytes, this.cache.capacity * maxPrefetchFraction);
+    const fitting = rest.slice(0, countFitting(rest, maxBytes));
     const known = fitting.findIndex((one) => isKnown(idOf(segment, one)));
     const chunks = known < 0 ? fitting : fitting.slice(0, known);
     const ids = chunks.map((one) => idOf(segment, one));

@@ -8,6 +8,8 @@
  */
 import type { Millis } from '@tidelog/base';
 
+const checksPerSession = 4;
+
 export class StallDetector {
   readonly #sessionTimeoutMs: Millis;
   #lastCheckAt: Millis;
@@ -24,7 +26,7 @@ export class StallDetector {
 
   /** The interval at which the caller must call `check`, so that an idle period is not mistaken for a stall. */
   get intervalMs(): Millis {
-    return this.#sessionTimeoutMs / 4;
+    return this.#sessionTimeoutMs / checksPerSession;
   }
 
   /** Records that the process is running. Returns true while the broker's leadership is in doubt after a stall. */

@@ -11,6 +11,9 @@ import type { Millis } from '@tidelog/base';
 import type { FollowerProgress } from './follower-progress.ts';
 import type { ProgressCheck } from './partition-events.ts';
 
+/** The part of the timeout by which a follower that is not trusted may lag. */
+const untrustedLagFraction = 1 / 4;
+
 /** The followers that the high watermark waits for. */
 interface AwaitedFollowers {
   /** The followers in the committed ISR. */
@@ -31,7 +34,7 @@ export function blockingFollowers({ members, joining }: AwaitedFollowers, check:
 
 function allowedLagMs({ brokerId, hasFetched }: FollowerProgress, check: ProgressCheck): Millis {
   const { timeoutMs, standingOf, isBusy } = check;
-  if (standingOf(brokerId) !== 'trusted') return timeoutMs / 4;
+  if (standingOf(brokerId) !== 'trusted') return timeoutMs * untrustedLagFraction;
   // The first fetch of a leader epoch takes longer, because the follower may have thousands of elections to apply.
   // In a busy cluster, so does a segment roll, which the witness performs at another time.
   return !hasFetched || isBusy ? 2 * timeoutMs : timeoutMs;

@@ -8,6 +8,9 @@
 import { Backlog, backoffMs, type Millis } from '@tidelog/base';
 import type { FollowerFetch, ProgressCheck } from './partition-events.ts';
 
+/** The length of a probation, in multiples of the timeout. It doubles with each further probation. */
+const probationTimeouts = { first: 2, max: 16 } as const;
+
 export class FollowerProgress {
   readonly brokerId: number;
   /** The follower's latest fetch offset, or -1 until it has fetched in this leader epoch. */
@@ -56,7 +59,8 @@ export class FollowerProgress {
   }
 
   #restartProbation({ now, timeoutMs }: ProgressCheck): void {
-    this.#probationEndsAt = now + backoffMs(this.#probations, { baseMs: 2 * timeoutMs, maxMs: 16 * timeoutMs });
+    const backoff = { baseMs: probationTimeouts.first * timeoutMs, maxMs: probationTimeouts.max * timeoutMs };
+    this.#probationEndsAt = now + backoffMs(this.#probations, backoff);
   }
 
   /** Forgets when the follower's previous process was caught up, so that its downtime does not count as a stall. */

@@ -23,6 +23,8 @@ import {
   type TopicIdPartition,
 } from './partition-locks.ts';
 
+const renewalsPerLock = 3;
+
 export interface ShareSessionOptions {
   readonly nodeId: number;
   readonly autoRenew: boolean;
@@ -253,7 +255,7 @@ export class ShareSession {
   }
 
   get #renewIntervalMs(): Millis {
-    return Math.min(this.#lockMs / 3, maxRenewIntervalMs);
+    return Math.min(this.#lockMs / renewalsPerLock, maxRenewIntervalMs);
   }
 
   #lockTimes(now: Millis): LockTimes {

@@ -130,14 +130,19 @@ export function isRetry(known: Transaction, { producerId, producerEpoch }: Produ
   return producerEpoch === lastClientEpoch;
 }
 
+/** The memory of each item without its name, which takes two bytes per character. */
+const estimatedBytes = { transactionalId: 256, topic: 128, partition: 8 } as const;
+
 /** Estimates the memory of a transactional ID that has no open transaction. */
 export function transactionalIdBytes(transactionalId: string): number {
-  return 256 + 2 * transactionalId.length;
+  return estimatedBytes.transactionalId + 2 * transactionalId.length;
 }
 
 /** Estimates the memory of the partitions of a transaction. */
 export function partitionsBytes(partitions: TransactionPartitions): number {
   let bytes = 0;
-  for (const [topic, indexes] of partitions) bytes += 128 + 2 * topic.length + 8 * indexes.length;
+  for (const [topic, indexes] of partitions) {
+    bytes += estimatedBytes.topic + 2 * topic.length + estimatedBytes.partition * indexes.length;
+  }
   return bytes;
 }

@@ -480,10 +480,12 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 }
 
+const maxTopicsPerEvent = 20;
+
 function abortEvent(transactionalId: string, transaction: Transaction, reason: string): LogEvent {
   const { producerId, startedAt, timeoutMs, partitions } = transaction;
   const message = `aborted the transaction of ${transactionalId}`;
-  const details = partitions.keys().take(20).toArray();
+  const details = partitions.keys().take(maxTopicsPerEvent).toArray();
   return { event: 'transaction-ended', message, reason, transactionalId, producerId, startedAt, timeoutMs, details };
 }
 

@@ -1,3 +1,5 @@
+export const hashKeyBytes = 16;
+
 /**
  * A keyed 128-bit hash of a record key. It is the full state of HalfSipHash-1-3, which suits JavaScript's 32-bit
  * integer operations, initialized with a 128-bit key.
@@ -11,7 +13,7 @@ export class KeyHash {
   readonly words: Int32Array = new Int32Array(4);
   readonly #key: Int32Array;
 
-  /** `key` must be 16 random bytes. */
+  /** `key` must be `hashKeyBytes` random bytes. */
   constructor(key: Buffer) {
     this.#key = Int32Array.of(key.readInt32LE(0), key.readInt32LE(4), key.readInt32LE(8), key.readInt32LE(12));
   }

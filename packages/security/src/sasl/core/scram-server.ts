@@ -14,6 +14,8 @@ import {
   type ScramHash,
 } from './scram-messages.ts';
 
+const fakeSaltBytes = 16;
+
 export interface ScramUsers {
   credentialOf(user: string): ScramCredential | undefined;
   /** A server-side secret from which the fake credential of an unknown user is derived deterministically. */
@@ -122,7 +124,7 @@ export class ScramServer {
 
   #fakeCredential(user: string): ScramCredential {
     const derive = (label: string): Buffer => this.#hash.hmac(this.#users.secret, `${label} ${user}`);
-    const salt = derive('salt').subarray(0, 16);
+    const salt = derive('salt').subarray(0, fakeSaltBytes);
     return { salt, storedKey: derive('key'), serverKey: derive('key'), iterations: storedIterations.min };
   }
 }

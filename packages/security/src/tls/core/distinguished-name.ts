@@ -37,13 +37,18 @@ const encodings: Readonly<Record<number, BufferEncoding>> = {
   0x1e: 'utf16le', // BMPString
 };
 
+/** After the optional version, a certificate has a serial number, signature algorithm, issuer, validity and subject. */
+const subjectIndex = 4;
+/** DER sets this bit in the first byte of a long length, and in all bytes of an arc but the last. */
+const highBit = 0x80;
+
 /** Returns the distinguished name of the subject. `der` must be a certificate that was already parsed and verified. */
 export function subjectName(der: Buffer): string {
   const [certificate] = elements(der);
   const [signed] = certificate === undefined ? [] : elements(certificate.content);
   const fields = signed === undefined ? [] : elements(signed.content);
-  // The fields are: version (optional), serial number, signature algorithm, issuer, validity, subject.
-  const subject = fields[fields[0]?.tag === versionTag ? 5 : 4];
+  const withoutVersion = fields[0]?.tag === versionTag ? fields.slice(1) : fields;
+  const subject = withoutVersion[subjectIndex];
   const parts = subject === undefined ? [] : elements(subject.content);
   return parts.toReversed().map(partName).join(',');
 }
@@ -86,7 +91,7 @@ function elements(bytes: Buffer): Element[] {
   const found: Element[] = [];
   for (let at = 0; at < bytes.length;) {
     const short = bytes[at + 1] ?? 0;
-    const lengthBytes = short < 0x80 ? 0 : short & 0x7f;
+    const lengthBytes = short < highBit ? 0 : short - highBit;
     const from = at + 2 + lengthBytes;
     const end = from + (lengthBytes === 0 ? short : bytes.readUIntBE(at + 2, lengthBytes));
     found.push({ tag: bytes[at] ?? 0, content: bytes.subarray(from, end), whole: bytes.subarray(at, end) });
@@ -99,11 +104,17 @@ function typeNumber(bytes: Buffer): string {
   const numbers: number[] = [];
   let number = 0;
   for (const byte of bytes) {
-    number = number * 128 + (byte & 0x7f);
-    if (byte >= 0x80) continue;
-    if (numbers.length === 0) numbers.push(Math.min(2, Math.floor(number / 40)));
-    numbers.push(numbers.length === 1 ? number - 40 * (numbers[0] ?? 0) : number);
+    number = number * highBit + (byte % highBit);
+    if (byte >= highBit) continue;
+    numbers.push(...(numbers.length === 0 ? firstTwoArcs(number) : [number]));
     number = 0;
   }
   return numbers.join('.');
+}
+
+/** The first number of an object identifier encodes two arcs, of which the first is 0, 1 or 2 (X.690, 8.19.4). */
+function firstTwoArcs(number: number): number[] {
+  const secondArcs = 40;
+  const first = Math.min(2, Math.floor(number / secondArcs));
+  return [first, number - secondArcs * first];
 }

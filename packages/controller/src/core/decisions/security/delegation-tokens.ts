@@ -122,6 +122,8 @@ function changed({ wallNow }: DecisionContext, { token, principal }: TokenChange
   };
 }
 
+const maxNamedTokens = 10;
+
 /** Names the tokens that are in the last tenth of their renewal period, or expire before the next check. */
 export function expiringTokensWarning({ image, settings: { current }, wallNow }: DecisionContext): string | undefined {
   const names = [...image.delegationTokens.values()].flatMap(
@@ -134,7 +136,8 @@ export function expiringTokensWarning({ image, settings: { current }, wallNow }:
     },
   );
   if (names.length === 0) return undefined;
-  return `delegation tokens expire soon (${names.length}); renew or replace them: ${names.slice(0, 10).join(', ')}`;
+  const listed = names.slice(0, maxNamedTokens).join(', ');
+  return `delegation tokens expire soon (${names.length}); renew or replace them: ${listed}`;
 }
 
 export function decideRemoveExpiredTokens({ image, wallNow }: DecisionContext): MetadataRecord[] {

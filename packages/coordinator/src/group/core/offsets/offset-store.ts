@@ -25,10 +25,12 @@ interface OffsetUpdate extends Pick<OffsetRecord, 'groupId' | 'topic' | 'partiti
 
 /** The estimated size of a group's map for one topic. */
 const topicBytes = 320;
+const offsetOverheadBytes = 96;
+const minOffsetBytes = 160;
 
 /** Estimates the size of an offset. Short metadata, such as that of Kafka Streams, can change without growing it. */
 function offsetBytes(metadata: string | undefined): number {
-  return metadata === undefined ? 0 : Math.max(160, 96 + 2 * metadata.length);
+  return metadata === undefined ? 0 : Math.max(minOffsetBytes, offsetOverheadBytes + 2 * metadata.length);
 }
 
 export class OffsetStore {
