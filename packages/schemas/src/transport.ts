@@ -153,7 +153,8 @@ export class Transport {
     const chunks: Buffer[] = [];
     let size = 0;
     for await (const chunk of response as AsyncIterable<Buffer>) {
-      if ((size += chunk.length) > maxResponseBytes) throw new Error(`the response exceeds ${maxResponseBytes} bytes`);
+      size += chunk.length;
+      if (size > maxResponseBytes) throw new Error(`the response exceeds ${maxResponseBytes} bytes`);
       chunks.push(chunk);
     }
     return { status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() };

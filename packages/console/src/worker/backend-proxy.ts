@@ -229,7 +229,8 @@ export class BackendProxy {
 function* pagesOf<T>(items: Iterable<T>): Generator<T[], void, unknown> {
   let page: T[] = [];
   for (const item of items) {
-    if (page.push(item) < pageLength) continue;
+    page.push(item);
+    if (page.length < pageLength) continue;
     yield page;
     page = [];
   }

@@ -181,7 +181,8 @@ export function planDemotedLeaders(
       const change = planChange(context, { topic, partitionId, partition, election: 'handover', ...handover });
       const successor = change?.leader ?? noLeader;
       if (change === undefined || ![...isr, ...elr].includes(successor) || image.cluster.isDemoted(successor)) continue;
-      if (records.push(change) >= maxChanges) return records;
+      records.push(change);
+      if (records.length >= maxChanges) return records;
     }
   }
   return records;

@@ -9,7 +9,8 @@ export async function* loadAhead<Item, Result>(
     const result = load(item);
     // The error is thrown when the caller reaches this item, and is irrelevant if the caller stops earlier.
     result.catch(() => undefined);
-    if (started.push(result) >= concurrency) yield* started.splice(0, 1);
+    started.push(result);
+    if (started.length >= concurrency) yield* started.splice(0, 1);
   }
   yield* started;
 }

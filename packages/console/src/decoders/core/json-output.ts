@@ -23,7 +23,8 @@ export class NumberText {
 export function characterCounter(limit: number): (json: string) => string {
   let used = 0;
   return (json) => {
-    if ((used += json.length + 1) > limit) throw new Error(`the decoded record exceeds ${limit} characters`);
+    used += json.length + 1;
+    if (used > limit) throw new Error(`the decoded record exceeds ${limit} characters`);
     return json;
   };
 }

@@ -12,7 +12,8 @@ export class SettledOffset {
   onApplied(offset: number, now: Millis): void {
     const last = this.#samples.at(-1);
     if (last !== undefined && now < last.until) last.offset = offset;
-    else if (this.#samples.push({ offset, until: now + sampleMs }) > maxSamples) this.#samples.shift();
+    else this.#samples.push({ offset, until: now + sampleMs });
+    if (this.#samples.length > maxSamples) this.#samples.shift();
   }
 
   /** Returns an offset that was applied before `time`, or -1 if none is known. */
