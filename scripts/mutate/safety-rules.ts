@@ -296,6 +296,11 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     sources: ['balancer/moves.ts', 'decisions/{alter-partition-reassignments,assign-replicas-to-dirs}.ts'],
     tests: ['balancer/moves.test.ts', 'decisions/{reassignments,assign-replicas-to-dirs}.test.ts'],
   },
+  'replica-placement': {
+    folder: 'packages/controller/src/core',
+    sources: ['placement.ts', 'decisions/create-partitions.ts', 'decisions/nodes/heal-brokers.ts'],
+    tests: ['placement.test.ts', 'decisions/create-partitions.test.ts', 'decisions/nodes/heal-brokers.test.ts'],
+  },
   'broker-registration': {
     folder: 'packages/controller/src/core',
     sources: [
