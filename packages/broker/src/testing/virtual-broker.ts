@@ -8,7 +8,7 @@ import type { Authorizer } from '@tidelog/security';
 import { Broker } from '../broker.ts';
 import type { Replica } from '../replication/replica.ts';
 import { batchOf } from './records.ts';
-import { StandaloneBroker } from './standalone-broker.ts';
+import { StandaloneBroker, type BrokerFactory } from './standalone-broker.ts';
 
 /** Broker 1 is real, and the test responds for broker 2. Nothing runs after the test, so it needs no cleanup. */
 export class VirtualBroker {
@@ -24,14 +24,17 @@ export class VirtualBroker {
   #diskReady = Promise.resolve();
   #standalone: StandaloneBroker | undefined;
 
-  static async start(authorizer?: Authorizer): Promise<VirtualBroker> {
+  static async start(
+    authorizer?: Authorizer,
+    createBroker: BrokerFactory = (options) => new Broker(options),
+  ): Promise<VirtualBroker> {
     const virtual = new VirtualBroker();
     const peer: PeerConnection = {
       send: (api) => new Promise((resolve) => void virtual.#peerRequests.set(api, resolve)),
       close: () => undefined,
     };
     const started = StandaloneBroker.start(virtual.world, authorizer, (options) => {
-      return new Broker({
+      return createBroker({
         ...options,
         peers: { to: (id, purpose) => (id === 2 ? peer : options.peers.to(id, purpose)) },
       });
