@@ -1,5 +1,5 @@
 /** A controller without brokers that owns generation 1 of a bucket in memory, and builders for its content. */
-import { crc32c, noMetrics, silentLogger, zeroUuid, type Millis } from '@tidelog/base';
+import { crc32c, noMetrics, silentLogger, zeroUuid, type Chunks, type Millis } from '@tidelog/base';
 import { ConfigResourceType } from '@tidelog/config';
 import { testSettings } from '@tidelog/config/testing';
 import { TestWorld } from '@tidelog/log/testing';
@@ -96,23 +96,34 @@ export class BackupFixture implements BackupController {
   async storeRecords(
     configs: Readonly<Record<string, string>> = {},
   ): Promise<{ readonly entry: CheckpointEntry; readonly keys: readonly string[] }> {
+    const topicId = 'OOOOOOOOOOOOOOOOOOOOOQ';
+    this.addTopic('orders', topicId, configs);
+    const { entry, keys } = await this.uploadRecords(topicId, batchAt);
+    await this.store({ partitions: new Map([[partitionId(entry), entry]]) });
+    return { entry, keys };
+  }
+
+  /** Uploads four batches of a topic in the layout of `storeRecords`, and returns their entry for a checkpoint. */
+  async uploadRecords(
+    topicId: string,
+    batchOf: (offset: number) => Chunks,
+  ): Promise<{ readonly entry: CheckpointEntry; readonly keys: readonly string[] }> {
     const { bucket } = this;
-    const partition = { topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', partition: 0 };
-    this.addTopic('orders', partition.topicId, configs);
-    const append = [await uploadSegment(bucket, [0, 1]), await uploadSegment(bucket, [1, 2])];
+    const partition = { topicId, partition: 0 };
+    const upload = (offset: number) => uploadSegment(bucket, [offset, offset + 1], [batchOf(offset)]);
+    const append = [await upload(0), await upload(1)];
     const epochs = [{ epoch: 2, startOffset: 0 }];
     const manifest = await new Manifests(bucket).write({ partition, append, epochs, nextStamp });
     const keys = append.map(({ key }) => key);
     let entry = entryAt(partition, { ...initialRemotePointer, manifest: manifest.key, endOffset: 2, lastEpoch: 2 });
     for (const baseOffset of [2, 3]) {
       const key = tailKey(1, nextStamp());
-      const batches = batchAt(baseOffset);
+      const batches = batchOf(baseOffset);
       const range = { baseOffset, nextOffset: baseOffset + 1 };
       await bucket.put(key, encodeTail(key, [{ ...partition, ...range, batches, crc: crc32c(batches.toBuffer()) }]));
       entry = withTail(entry, { ...range, key, segmentOffset: 2, lastEpoch: 2, epochs, mayExtendRun: true });
       keys.push(key);
     }
-    await this.store({ partitions: new Map([[partitionId(entry), entry]]) });
     return { entry, keys };
   }
 
