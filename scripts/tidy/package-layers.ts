@@ -24,6 +24,6 @@ export function checkImport(path: string, specifier: string): string | undefined
   if (target === undefined || allowed === 'anything' || target === owner) return undefined;
   const isTestCode = isTest(path) || /\/src\/(.*\/)?testing\//.test(path);
   if (isTestCode && testPackages.includes(target)) return undefined;
-  if (!isTestCode && specifier === `@tidelog/${target}/testing`) return 'only tests may import fixtures';
+  if (!isTestCode && specifier.startsWith(`@tidelog/${target}/testing`)) return 'only tests may import fixtures';
   return allowed.includes(target) ? undefined : `${target} is not below ${owner} in scripts/tidy/rules.ts`;
 }

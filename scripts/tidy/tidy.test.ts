@@ -48,6 +48,7 @@ test.each([
   ['packages/broker/src/fetch/fetch.ts', "export * from '../../../tiering/src/uploader.ts';"],
   ['packages/broker/src/broker.test.ts', "await import('@tidelog/tiering');"],
   ['packages/queues/src/index.ts', "import { until } from '@tidelog/broker/testing';"],
+  ['packages/kafkajs/src/index.ts', "import { settle } from '@tidelog/client/testing/scripted-broker';"],
   ['packages/unlisted/src/index.ts', "import { must } from '@tidelog/base';"],
 ])('the layers reject in %s: %s', (path, text) => {
   expect(wrongImports(measureFile(path, text))).toHaveLength(1);

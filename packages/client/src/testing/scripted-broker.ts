@@ -1,6 +1,7 @@
 /**
- * A fixture for the client's unit tests: a real client, and a listener that responds like a single broker. The listener
- * checks nothing. It records the client's writes, and delays or rejects the requests that a test selects.
+ * A fixture for the unit tests of the client and of the packages that use it: a real client, and a listener that
+ * responds like a single broker. The listener checks nothing. It records the client's writes, and delays or rejects the
+ * requests that a test selects. It needs Vitest, so `index.ts`, which the simulator loads, does not export it.
  *
  * Every topic exists and has two partitions. A group member is assigned partition 0 of `orders`.
  */
@@ -36,6 +37,9 @@ import {
 import { expect, onTestFinished } from 'vitest';
 import { earliest } from '../consumer/leader-lookups.ts';
 import { Kafka } from '../index.ts';
+
+/** For the tests of a package that may not import `@tidelog/protocol`. */
+export { EndTxn, Fetch, Metadata, Produce };
 
 interface Entry {
   readonly key: Buffer | null;
@@ -105,7 +109,7 @@ export class ScriptedBroker {
       ],
     });
     broker.#port = listener.port;
-    broker.#kafka = new Kafka({ brokers: `${host}:${listener.port}`, world, logger: silentLogger, retryBackoffMs: 1 });
+    broker.#kafka = new Kafka({ brokers: broker.address, world, logger: silentLogger, retryBackoffMs: 1 });
     onTestFinished(async () => {
       const closed = broker.kafka.close();
       // A test that has failed may have left requests that never finish.
@@ -114,6 +118,10 @@ export class ScriptedBroker {
       expect(log.lines.filter(({ level }) => level === 'error')).toEqual([]);
     });
     return broker;
+  }
+
+  get address(): string {
+    return `${host}:${this.#port}`;
   }
 
   get kafka(): Kafka {
@@ -288,7 +296,7 @@ export class ScriptedBroker {
         groups: groups.map(({ groupId, topics }) => ({
           groupId,
           errorCode,
-          topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
+          topics: (topics ?? [{ name: 'orders', partitionIndexes: [0, 1] }]).map(({ name, partitionIndexes }) => ({
             name,
             partitions: partitionIndexes.map((partitionIndex) => {
               const commit = errorCode === ErrorCode.NONE ? this.commits.get(`${name}-${partitionIndex}`) : undefined;
