@@ -1,0 +1,103 @@
+import { expect, test } from 'vitest';
+import type { Consumer, ConsumerRunConfig, EachBatchPayload, EachMessagePayload } from '../index.ts';
+import { orders0, scriptedConsumer } from '../testing/scripted-clients.ts';
+
+type Action<Payload> = (payload: Payload, consumer: Consumer) => unknown;
+
+const fail = (): Promise<void> => Promise.reject(new Error('not yet'));
+const stop: Action<unknown> = (_, consumer) => void consumer.stop();
+const rewind: Action<unknown> = (_, consumer) => consumer.seek({ ...orders0, offset: '0' });
+
+/** Returns an `eachMessage` handler that runs `action` when it first receives b. */
+function onFirstB(consumer: Consumer, action: Action<EachMessagePayload>) {
+  const seen: string[] = [];
+  const eachMessage = async (payload: EachMessagePayload): Promise<void> => {
+    seen.push(String(payload.message.value));
+    if (seen.length === 2) await action(payload, consumer);
+  };
+  return { eachMessage, seen: () => seen.join('') };
+}
+
+test.each<[string, string, number, Action<EachMessagePayload>]>([
+  ['fails', 'abbc', 3, fail],
+  ['seeks to the start', 'ababc', 3, rewind],
+  ['pauses', 'ab', 2, ({ pause }) => pause()],
+  ['stops the consumer', 'ab', 2, stop],
+  ['fails while the consumer stops', 'ab', 1, (_, consumer) => Promise.race([consumer.stop(), fail()])],
+])('an eachMessage handler that %s at b receives %s, and commits %i', async (_, expected, committed, action) => {
+  const { consumer, committedAtStop } = await scriptedConsumer({ retry: { initialRetryTime: 1 } });
+  const { eachMessage, seen } = onFirstB(consumer, action);
+  await consumer.run({ eachMessage });
+  await expect.poll(seen, { interval: 1 }).toBe(expected);
+  expect([await committedAtStop(), seen()]).toEqual([committed, expected]);
+});
+
+test.each([
+  ['its last retry', new Error('not yet'), 0],
+  ['a non-retriable error', new TypeError('a bug'), 5],
+])('a consumer that crashes after %s commits only the messages before the failed one', async (_, error, retries) => {
+  const { consumer, committedAtStop } = await scriptedConsumer({ retry: { retries } });
+  const { eachMessage, seen } = onFirstB(consumer, () => Promise.reject(error));
+  const crashed = new Promise((resolve) => void consumer.on(consumer.events.CRASH, resolve));
+  await consumer.run({ eachMessage });
+  await crashed;
+  expect([await committedAtStop(), seen()]).toEqual([1, 'ab']);
+});
+
+test.each<[string, number, ConsumerRunConfig, Action<EachBatchPayload>]>([
+  ['returns', 3, {}, () => undefined],
+  ['fails', 1, {}, fail],
+  ['returns after isRunning() was false', 1, {}, ({ isRunning }) => isRunning()],
+  ['returns without eachBatchAutoResolve', 1, { eachBatchAutoResolve: false }, () => undefined],
+])(
+  'an eachBatch handler that resolves the first message and %s during a stop commits %i',
+  async (_, committed, config, action) => {
+    const { consumer, committedAtStop } = await scriptedConsumer();
+    const stopped = Promise.withResolvers<unknown>();
+    const eachBatch = async (payload: EachBatchPayload): Promise<void> => {
+      payload.resolveOffset('0');
+      stopped.resolve(committedAtStop());
+      await action(payload, consumer);
+    };
+    void consumer.run({ ...config, eachBatch });
+    expect(await stopped.promise).toBe(committed);
+  },
+);
+
+test.each<[string, string, ConsumerRunConfig, Action<EachBatchPayload>]>([
+  ['fails', 'bc', {}, fail],
+  ['returns without eachBatchAutoResolve', 'bc', { eachBatchAutoResolve: false }, () => undefined],
+  ['seeks to the start', 'abc', {}, rewind],
+])('an eachBatch handler that resolves the first message and %s receives %s next', async (_, next, config, action) => {
+  const { consumer } = await scriptedConsumer({ retry: { initialRetryTime: 1 } });
+  const batches: string[] = [];
+  const eachBatch = async (payload: EachBatchPayload): Promise<void> => {
+    batches.push(payload.batch.messages.map(({ value }) => String(value)).join(''));
+    if (batches.length > 1) return payload.resolveOffset(payload.batch.lastOffset());
+    payload.resolveOffset('0');
+    await action(payload, consumer);
+  };
+  await consumer.run({ ...config, eachBatch });
+  await expect.poll(() => batches, { interval: 1 }).toEqual(['abc', next]);
+});
+
+test('an eachBatch handler that returns after isStale() was true commits only the resolved messages', async () => {
+  const { broker, consumer, committedAtStop } = await scriptedConsumer();
+  const ended = new Promise((resolve) => void consumer.on(consumer.events.END_BATCH_PROCESS, resolve));
+  const eachBatch = async ({ resolveOffset, isStale }: EachBatchPayload): Promise<void> => {
+    resolveOffset('0');
+    broker.assign([]);
+    await expect.poll(isStale, { interval: 1 }).toBe(true);
+  };
+  await consumer.run({ eachBatch });
+  await ended;
+  expect(await committedAtStop()).toBe(1);
+});
+
+test('a consumer without a handler commits no message', async () => {
+  const { consumer, committedAtStop } = await scriptedConsumer();
+  const ended = new Promise((resolve) => void consumer.on(consumer.events.END_BATCH_PROCESS, resolve));
+  await consumer.run();
+  await ended;
+  expect(await committedAtStop()).toBe(0);
+});
