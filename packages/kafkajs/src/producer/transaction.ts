@@ -102,14 +102,16 @@ function adapt(transaction: ClientTransaction, { kafka, send, end, isEnding }: A
       if (!isEnding()) return run();
       throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
     });
-  // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
-  // that, because it does not know about a send that is still waiting for topic metadata.
-  const sending = new Set<Promise<unknown>>();
+  // `commit` waits for the pending sends, and aborts after a failed one. The underlying client's transaction cannot do
+  // that, because it does not know about a send that waits for topic metadata or fails before it is appended.
+  const unacknowledged = new Set<Promise<unknown>>();
   const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
-    whileActive(() => {
+    whileActive(async () => {
       const sent = send(transaction, batch);
-      sending.add(sent);
-      return sent.finally(() => sending.delete(sent));
+      unacknowledged.add(sent);
+      const metadata = await sent;
+      unacknowledged.delete(sent);
+      return metadata;
     });
   return {
     send: ({ topic, messages, compression }) => sendBatch({ topicMessages: [{ topic, messages }], compression }),
@@ -129,7 +131,7 @@ function adapt(transaction: ClientTransaction, { kafka, send, end, isEnding }: A
         ),
       );
     },
-    commit: () => whileActive(() => end(Promise.all(sending))),
+    commit: () => whileActive(() => end(Promise.all(unacknowledged))),
     abort: async () => {
       // `disconnect` has aborted the transaction. A rejection would hide the error that the application is handling.
       if (transaction.interrupted.aborted) return;
