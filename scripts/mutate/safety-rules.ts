@@ -174,7 +174,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
       'restored-log.ts',
       'transaction-recovery.ts',
     ],
-    tests: ['download-steps.test.ts', 'lost-transactions.test.ts', 'remote-restart.test.ts', 'restored-log.test.ts'],
+    tests: ['{download-steps,lost-transactions,remote-restart,restored-log,transaction-recovery}.test.ts'],
   },
   'remote-objects': {
     folder: 'packages/remote/src',
@@ -555,13 +555,14 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     ],
     tests: ['{queue,share,table}/*.test.ts'],
   },
-  // Only integration tests run these files, so their mutants count as not covered.
+  // Only integration tests run the ACL and topic syncs, the cutovers and `verify`, so their mutants are not covered.
   'mirror-requests': {
     folder: 'packages/mirror/src',
     sources: [
       '{acl-sync,copier,copy-round,cutover,group-sync,journal,kept-offsets,standby,topic-planner,topic-sync}.ts',
       'verify.ts',
     ],
+    tests: ['*.test.ts'],
   },
   credentials: {
     folder: 'packages',
