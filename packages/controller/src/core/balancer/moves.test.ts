@@ -196,6 +196,13 @@ describe('the cancellation of a move', () => {
     expect(new Cluster({ ...halfDone, ...change }).reasonsToCancel().length > 0).toBe(isCanceled);
   });
 
+  test('restores the original replicas', () => {
+    const cluster = new Cluster({ ...halfDone, isr: [1, 2, 3, 4] });
+    cluster.apply(cancelMoves(cluster.context, noIntentions).records);
+    const original = { replicas: [1, 2, 3], isr: [1, 2, 3], addingReplicas: [], removingReplicas: [] };
+    expect(cluster.partition('t')).toMatchObject(original);
+  });
+
   test('does not take the leadership from a new replica while the others are stopping', () => {
     const cluster = new Cluster({ ...halfDone, isr: [1, 2, 4], leader: 4 });
     for (const brokerId of [1, 2]) {

@@ -53,6 +53,22 @@ describe('AlterPartitionReassignments', () => {
     expect(harness.partition('u').replicas).toEqual([1]);
   });
 
+  it.each([
+    { name: 'in sync', isr: [1, 3], elr: [], isKept: true },
+    { name: 'an eligible leader', isr: [1], elr: [3], isKept: true },
+    { name: 'out of sync', isr: [1], elr: [], isKept: false },
+  ])('a redirection keeps a superseded target that is $name: $isKept', ({ isr, elr, isKept }) => {
+    const harness = cluster();
+    const { topicId = '' } = harness.createTopic('u', {
+      assignments: [[1, 2]],
+      configs: { 'min.insync.replicas': '2' },
+    });
+    reassign(harness, [3, 4], { topic: 'u' });
+    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, isr, eligibleLeaderReplicas: elr }]);
+    reassign(harness, [2, 4], { topic: 'u' });
+    expect(harness.partition('u').replicas.includes(3)).toBe(isKept);
+  });
+
   it('cancels a reassignment and restores the original replicas', () => {
     const harness = cluster();
     reassign(harness, [1, 2, 4]);
@@ -99,15 +115,16 @@ describe('AlterPartitionReassignments', () => {
     { name: 'an original replica is in sync', isr: [2, 3], isUnclean: false, fenced: [], isCanceled: true },
     { name: 'an original replica is eligible', isr: [], elr: [2], isUnclean: false, fenced: [], isCanceled: true },
     { name: 'only a new replica is in sync', isr: [3], isUnclean: false, fenced: [], isCanceled: false },
+    { name: 'a new replica has led last', isr: [], lastKnownElr: [3], isUnclean: false, fenced: [], isCanceled: false },
     { name: 'an unclean election is possible', isr: [3], isUnclean: true, fenced: [1], isCanceled: true },
     { name: 'an unclean election has no candidate', isr: [3], isUnclean: true, fenced: [1, 2], isCanceled: false },
-  ])('cancels if $name: $isCanceled', ({ isr, elr = [], isUnclean, fenced, isCanceled }) => {
+  ])('cancels if $name: $isCanceled', ({ isr, elr = [], lastKnownElr = [], isUnclean, fenced, isCanceled }) => {
     const harness = cluster();
     const configs = { 'unclean.leader.election.enable': String(isUnclean) };
     const { topicId = '' } = harness.createTopic('u', { assignments: [[1, 2]], configs });
     reassign(harness, [1, 2, 3, 4], { topic: 'u' });
-    const leader = isr[0] ?? -1;
-    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, leader, isr, eligibleLeaderReplicas: elr }]);
+    const change = { leader: isr[0] ?? -1, isr, eligibleLeaderReplicas: elr, lastKnownElr };
+    harness.apply([{ type: 'partitionChange', topicId, partitionId: 0, ...change }]);
     harness.expireSessions(...fenced);
     reassign(harness, null, { topic: 'u' });
     expect(harness.partition('u').replicas).toEqual(isCanceled ? [1, 2] : [1, 2, 3, 4]);
