@@ -11,6 +11,7 @@ import { applyFetched, fetchOffsetOf, wholeBatches, type ApplyContext, type Fetc
 import type { RemoteTier } from './remote-tier.ts';
 
 const { NONE, OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE, NOT_LEADER_OR_FOLLOWER } = ErrorCode;
+const earliestTimestamp = -2;
 const emptyResponse = {
   errorCode: NONE,
   highWatermark: 0,
@@ -57,11 +58,15 @@ async function setUp({ count = 3, epoch = 0, highWatermark = 0, isTransactional 
   return { replica, log, followed, fetchOffset, apply };
 }
 
+/** Returns a leader that responds to ListOffsets, which must name the follower's leader epoch. */
 function leaderWith(start: number, end: number, errorCode: number = NONE): Partial<ApplyContext> {
-  const offsets = [end, start];
   return {
-    sendToLeader: () =>
-      Promise.resolve({ topics: [{ partitions: [{ errorCode, offset: offsets.shift() }] }] } as never),
+    sendToLeader: ({ request }) => {
+      const { timestamp, currentLeaderEpoch } = must(request.topics[0]?.partitions[0]);
+      expect(currentLeaderEpoch).toBe(1);
+      const offset = timestamp === earliestTimestamp ? start : end;
+      return Promise.resolve({ topics: [{ partitions: [{ errorCode, offset }] }] } as never);
+    },
   };
 }
 
@@ -70,6 +75,7 @@ type Follower = Parameters<typeof setUp>[0];
 test.each<[string, Follower, Partial<Fetched>, string]>([
   ['the next records', {}, recordsAt(3), 'appended 0-5'],
   ['records that the log has', {}, recordsAt(2), 'failed 0-3'],
+  ['records of a later leader epoch', {}, recordsAt(3, 2), 'appended 0-3'],
   ['an error', {}, { ...recordsAt(3), errorCode: NOT_LEADER_OR_FOLLOWER }, 'failed 0-3'],
   ['a diverging epoch', {}, divergedAt(1), 'repairing 0-1'],
   ["a divergence at the leader's start", {}, { ...divergedAt(1), logStartOffset: 1 }, 'repairing 1-1'],
@@ -91,6 +97,22 @@ test.each<[string, Follower, Partial<Fetched>, string]>([
     expect([await apply(response), log.corruption]).toEqual([expected, undefined]);
   },
 );
+
+test.each<[string, Follower, Partial<Fetched>]>([
+  ["a divergence at the leader's start", {}, { ...divergedAt(1), logStartOffset: 1 }],
+  ['a divergence in compacted records', compacted, divergedAt(1)],
+  ['a start after uncommitted records', {}, { logStartOffset: 3 }],
+])('a replica that no longer follows the leader keeps its log after %s', async (_, follower, response) => {
+  const { followed, apply } = await setUp(follower);
+  followed.removed = true;
+  expect(await apply(response)).toMatch(/ 0-3$/);
+});
+
+test('a follower does not acknowledge a record before it is written', async () => {
+  const { log, fetchOffset } = await setUp();
+  log.append(recordsAt(3).records, { origin: 'replication', leaderEpoch: 1, wallNow: 0 });
+  expect([log.nextOffset, fetchOffset()]).toEqual([5, 3]);
+});
 
 test('a follower with a full disk appends nothing, but adopts the high watermark', async () => {
   const { replica, log, apply } = await setUp();
