@@ -219,6 +219,13 @@ test('a stopping broker waits for the full timeout while the controller responds
   expect(run(core, { kind: 'ticked' }, 10_100)).toEqual(['stopped']);
 });
 
+test('a stopping broker does not register again if its epoch is stale', () => {
+  const core = running();
+  run(core, { kind: 'shutdownRequested' }, 100);
+  expect(run(core, { kind: 'heartbeatFailed', mustRegister: true }, 200)).toEqual([]);
+  expect(run(core, { kind: 'ticked' }, 250)).toEqual(['sendHeartbeat']);
+});
+
 test('a new controller gets a heartbeat even while one to its predecessor is in flight', () => {
   const core = running();
   run(core, { kind: 'ticked' }, 2007);
