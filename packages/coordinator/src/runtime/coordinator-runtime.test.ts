@@ -1,7 +1,8 @@
 /** The runtime, its shards and their writer with a minimal state machine. `broker` tests them with real replicas. */
-import { Chunks, must } from '@tidelog/base';
+import { Chunks, coordinatorPartition, must } from '@tidelog/base';
 import { delayNext } from '@tidelog/base/testing';
 import { defaultLogConfig, type VerificationGuard } from '@tidelog/log';
+import { newPartition } from '@tidelog/metadata';
 import { buildBatch, buildEndTxnMarker, ErrorCode, errorName } from '@tidelog/protocol';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MemoryReplicas } from '../testing/memory-replicas.ts';
@@ -162,11 +163,23 @@ describe('a response', () => {
     expect(await responses()).toEqual(['[marker]']);
   });
 
+  test('waits for a transaction marker that is not written yet', async () => {
+    const { runtime, replica, read, responses } = await setUp();
+    Object.assign(replica, { log: { nextOffset: 1, config: defaultLogConfig } });
+    runtime.submitLogged(0, () => undefined);
+    read();
+    expect(await responses()).toEqual([]);
+    replica.append(marker(true));
+    replica.commitNext();
+    expect(await responses()).toEqual(['[]']);
+  });
+
   test('times out, but the state machine still learns the real result', async () => {
     const { replica, write, call, responses, activeCore } = await setUp();
     write(['a']);
     call((_, ctx) => ctx.settle('token'));
     expect(await responses(commitTimeoutMs + 100)).toEqual(['COORDINATOR_NOT_AVAILABLE']);
+    expect(activeCore().events).toEqual(['loaded']);
     replica.commitNext();
     expect(activeCore()).toMatchObject({ items: ['a'], events: ['loaded', 'NONE'] });
   });
@@ -251,6 +264,15 @@ describe('a failed write', () => {
     read();
     expect(await responses()).toEqual(['[large]', '[large]']);
     expect(activeCore().events).toEqual(['loaded', 'reverted']);
+  });
+
+  test('is reported to the state machine after its rollback', async () => {
+    const { replica, write, call, responses, activeCore } = await setUp();
+    replica.appendErrors.push(ErrorCode.NOT_ENOUGH_REPLICAS);
+    write(['a']);
+    call((_, ctx) => ctx.settle('token'));
+    await responses();
+    expect(activeCore().events).toEqual(['loaded', 'reverted', 'COORDINATOR_NOT_AVAILABLE']);
   });
 
   test("of a fenced producer does not fail another client's write", async () => {
@@ -351,6 +373,14 @@ describe('a shard', () => {
     runtime.onElected(other);
     runtime.onResigned(other);
     expect(runtime.epochs()).toEqual([{ partition: 0, leaderEpoch: 1 }]);
+  });
+
+  test('does not serve a key of another partition', async () => {
+    const { replicas, replica, read, responses } = await setUp();
+    replicas.apply(newPartition({ topicId: replica.topicId, partitionId: 1, replicas: [2] }));
+    expect(coordinatorPartition('key', 2)).toBe(1);
+    read();
+    expect(await responses()).toEqual(['NOT_COORDINATOR']);
   });
 
   test('is not available without its topic', async () => {
