@@ -9,6 +9,7 @@ import { expect, test } from 'vitest';
 import { addTiering } from './remote-log-manager.ts';
 
 const retryMs = 60_000;
+const topicConfig = { type: 'config', resourceType: ConfigResourceType.TOPIC, resourceName: 't' } as const;
 
 function startTieredBroker(): Promise<VirtualBroker> {
   const bucket = new MemoryBucket();
@@ -24,9 +25,8 @@ function startTieredBroker(): Promise<VirtualBroker> {
 async function setUp() {
   const virtual = await startTieredBroker();
   const state = await virtual.createTopic(transactionTopic);
-  const resource = { type: 'config', resourceType: ConfigResourceType.TOPIC, resourceName: 't' } as const;
   const replica = await virtual.createTopic('t');
-  virtual.standalone.commit({ ...resource, name: 'remote.storage.enable', value: 'true' });
+  virtual.standalone.commit({ ...topicConfig, name: 'remote.storage.enable', value: 'true' });
   await virtual.createTopic('other');
   const log = must(replica.log);
   const id = { transactionalId: 'id', transactionTimeoutMs: 600_000 };
@@ -90,6 +90,19 @@ test('a replica does not lead if it cannot write a lost marker', async () => {
   disk.fault = undefined;
   await virtual.settle(retryMs);
   expect([replica.role, outcome()]).toEqual(['leader', 'aborted']);
+});
+
+test('with flush.before.ack, a replica syncs a lost marker before it leads', async () => {
+  const { virtual, log, end, electUncleanly } = await setUp();
+  virtual.standalone.commit({ ...topicConfig, name: 'flush.before.ack', value: 'true' });
+  await end(false);
+  const syncedAtElection: number[] = [];
+  virtual.broker.replicas.addLeadershipListener({
+    onElected: ({ topic }) => void (topic === 't' && syncedAtElection.push(log.recoveryPoint)),
+    onResigned: () => undefined,
+  });
+  await electUncleanly();
+  expect(syncedAtElection).toEqual([2]);
 });
 
 test('a replica writes no marker once another one has been elected', async () => {
