@@ -95,6 +95,19 @@ test.concurrent('the uncopied records are reported, even if applications wrote t
   expect(await textOf(mirror.to)).toBe('0a 1b 2c 3x 4y 5z 6f');
 });
 
+test.concurrent('records that reached the standby without an acknowledgment count as copied', async () => {
+  await using mirror = await TestMirror.copied();
+  await mirror.from.produce('orders', letters('de'));
+  {
+    using _lost = mirror.to.intercept({ api: 'Produce', topic: 'orders', disconnect: 'after' });
+    mirror.start();
+    await eventually(async () => expect(await textOf(mirror.to)).toBe('0a 1b 2c 3d 4e'));
+    await mirror.stop();
+  }
+  expect(await forceCutOver(mirror.options)).toMatchObject({ problems: [] });
+  expect(await mirror.status()).toMatchObject({ state: 'cut-over', problems: [] });
+});
+
 test.concurrent('a changed source neither affects a promoted topic nor leads to advice to delete it', async () => {
   await using mirror = await TestMirror.create();
   await mirror.from.createTopics({ grown: {} });
