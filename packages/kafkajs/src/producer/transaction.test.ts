@@ -40,10 +40,20 @@ test.each([Metadata, Produce])('a commit aborts if the $name request of a pendin
   expect(broker.writes.at(-1)).toBe('EndTxn abort');
 });
 
-test('a commit aborts if a send has failed before it was appended', async () => {
+test('as in kafkajs, a transaction can commit a dead letter in place of an invalid message', async () => {
+  const { broker, transaction } = await begin();
+  const invalid = { topic: 'bills', messages: [{ value: {} as string }] };
+  await expect(transaction.send(invalid)).rejects.toThrow('Invalid value');
+  await transaction.send(record('dead'));
+  await transaction.sendOffsets(offsets);
+  await transaction.commit();
+  expect(broker.writes).toEqual(['Produce dead-0 a', 'TxnOffsetCommit orders-1@5', 'EndTxn commit']);
+});
+
+test('a commit aborts if the broker has rejected an earlier send', async () => {
   const { broker, transaction } = await begin();
   await transaction.send(record('bills'));
-  broker.failNext(Metadata, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+  broker.failNext(Produce, ErrorCode.TOPIC_AUTHORIZATION_FAILED);
   await expect(transaction.send(record('denied'))).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED');
   await expect(transaction.commit()).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED');
   expect(broker.writes.at(-1)).toBe('EndTxn abort');

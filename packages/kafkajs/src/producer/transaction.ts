@@ -50,7 +50,11 @@ export type Transaction = {
   sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]>;
   /** Commits a consumer group's offsets as part of this transaction. */
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;
-  /** Waits for pending sends and commits. If a send has failed, the transaction aborts and this rejects. */
+  /**
+   * Waits for pending sends and commits. It aborts and rejects if one of them fails, or if an earlier Produce request
+   * has failed. As in kafkajs, you can catch a send that was rejected without being written, such as one with an invalid
+   * message, and commit the others.
+   */
   commit(): Promise<void>;
   /** Aborts the transaction. */
   abort(): Promise<void>;
@@ -102,16 +106,14 @@ function adapt(transaction: ClientTransaction, { kafka, send, end, isEnding }: A
       if (!isEnding()) return run();
       throw new KafkaJSNonRetriableError('This transaction was already committed or aborted: begin a new one');
     });
-  // `commit` waits for the pending sends, and aborts after a failed one. The underlying client's transaction cannot do
-  // that, because it does not know about a send that waits for topic metadata or fails before it is appended.
-  const unacknowledged = new Set<Promise<unknown>>();
+  // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
+  // that, because it does not know about a send that is still waiting for topic metadata.
+  const sending = new Set<Promise<unknown>>();
   const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
-    whileActive(async () => {
+    whileActive(() => {
       const sent = send(transaction, batch);
-      unacknowledged.add(sent);
-      const metadata = await sent;
-      unacknowledged.delete(sent);
-      return metadata;
+      sending.add(sent);
+      return sent.finally(() => sending.delete(sent));
     });
   return {
     send: ({ topic, messages, compression }) => sendBatch({ topicMessages: [{ topic, messages }], compression }),
@@ -131,7 +133,7 @@ function adapt(transaction: ClientTransaction, { kafka, send, end, isEnding }: A
         ),
       );
     },
-    commit: () => whileActive(() => end(Promise.all(unacknowledged))),
+    commit: () => whileActive(() => end(Promise.all(sending))),
     abort: async () => {
       // `disconnect` has aborted the transaction. A rejection would hide the error that the application is handling.
       if (transaction.interrupted.aborted) return;
