@@ -57,7 +57,9 @@ async function setUp() {
   return { virtual, state, replica, log, add, end, electUncleanly, outcome };
 }
 
-test.each<[string, string, (fixture: Awaited<ReturnType<typeof setUp>>) => unknown]>([
+type Fixture = Awaited<ReturnType<typeof setUp>>;
+
+test.each<[string, string, (fixture: Fixture) => unknown]>([
   ['its coordinator has committed it', 'committed', ({ end }) => end(true)],
   ['its coordinator has aborted it', 'aborted', ({ end }) => end(false)],
   ['its coordinator has no decision', 'aborted', () => undefined],
@@ -92,8 +94,30 @@ test('a replica does not lead if it cannot write a lost marker', async () => {
   expect([replica.role, outcome()]).toEqual(['leader', 'aborted']);
 });
 
-test('with flush.before.ack, a replica syncs a lost marker before it leads', async () => {
-  const { virtual, log, end, electUncleanly } = await setUp();
+async function electWithFailingSync({ virtual, log, electUncleanly }: Fixture): Promise<void> {
+  const disk = virtual.world.disk as MemoryDisk;
+  disk.fault = (operation, path) => {
+    const opensFile = operation === 'open' || operation === 'syncDirectory';
+    return opensFile && path.startsWith(log.path) && log.logEndOffset === 2 ? 'EMFILE' : undefined;
+  };
+  await electUncleanly();
+  disk.fault = undefined;
+}
+
+function electAgainDuringSync({ virtual, electUncleanly }: Fixture): Promise<unknown> {
+  return virtual.whileDiskHangs(async () => {
+    await electUncleanly();
+    await electUncleanly();
+  });
+}
+
+test.each<[string, (fixture: Fixture) => Promise<unknown>]>([
+  ['the sync succeeds', ({ electUncleanly }) => electUncleanly()],
+  ['the first sync fails', electWithFailingSync],
+  ['its leader epoch changes during the sync', electAgainDuringSync],
+])('with flush.before.ack, a replica syncs a lost marker before it leads if %s', async (_, elect) => {
+  const fixture = await setUp();
+  const { virtual, log, end } = fixture;
   virtual.standalone.commit({ ...topicConfig, name: 'flush.before.ack', value: 'true' });
   await end(false);
   const syncedAtElection: number[] = [];
@@ -101,7 +125,8 @@ test('with flush.before.ack, a replica syncs a lost marker before it leads', asy
     onElected: ({ topic }) => void (topic === 't' && syncedAtElection.push(log.recoveryPoint)),
     onResigned: () => undefined,
   });
-  await electUncleanly();
+  await elect(fixture);
+  await virtual.settle(retryMs);
   expect(syncedAtElection).toEqual([2]);
 });
 
