@@ -14,7 +14,8 @@ export function cached<Key, Value>(load: (key: Key) => Promise<Value>): (key: Ke
   const loading = new Map<Key, Promise<Value>>();
   async function start(key: Key): Promise<Value> {
     const value = await load(key).finally(() => loading.delete(key));
-    if (loaded.set(key, value).size > maxEntries) loaded.delete(loaded.keys().next().value as Key);
+    loaded.set(key, value);
+    if (loaded.size > maxEntries) loaded.delete(loaded.keys().next().value as Key);
     return value;
   }
   return (key) => {

@@ -210,7 +210,8 @@ export async function fetchReferences(
   async function visit({ references }: Pick<Schema, 'references'>): Promise<void> {
     for (const { name, subject, version } of references ?? []) {
       if (seen.has(name)) continue;
-      if (seen.add(name).size > maxReferences) throw new Error(`The schema has more than ${maxReferences} references`);
+      seen.add(name);
+      if (seen.size > maxReferences) throw new Error(`The schema has more than ${maxReferences} references`);
       const referenced = await client.getVersion(subject, version, { deleted: true, format });
       await visit(referenced);
       found.push({ name, schema: referenced.schema });

@@ -37,9 +37,13 @@ export class SchemaIds {
   async restore(open: () => Promise<RegistryStore>): Promise<void> {
     const records = [...this.#records.values()];
     while (records.length > 0) {
+      const batch: typeof records = [];
       let size = 0;
-      const end = records.findIndex(({ value }) => (size += value?.length ?? 0) > maxBatchCharacters);
-      const batch = records.slice(0, end < 0 ? undefined : end + 1);
+      for (const record of records) {
+        batch.push(record);
+        size += record.value?.length ?? 0;
+        if (size > maxBatchCharacters) break;
+      }
       const store = await open();
       if (await store.append(batch, await store.sync())) records.splice(0, batch.length);
     }

@@ -178,7 +178,8 @@ export class SchemaRegistry {
       const path = `subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`;
       // As in the serdes, the first reference with a name applies.
       if (download.seen.has(name)) continue;
-      if (download.seen.add(name).size > maxReferences) {
+      download.seen.add(name);
+      if (download.seen.size > maxReferences) {
         throw rejection(422, `it has more than ${maxReferences} references`);
       }
       const referenced = await this.#getSchema(path, download);

@@ -63,7 +63,8 @@ export function sourceOf(
     authorize(reference.subject);
     // As in Confluent's registry and in the serdes, the first reference with a name applies.
     if (visited.has(reference.name)) return;
-    if (visited.add(reference.name).size > maxReferences) {
+    visited.add(reference.name);
+    if (visited.size > maxReferences) {
       fail('INVALID_SCHEMA', `the schema has more than ${maxReferences} direct and indirect references`);
     }
     const target = schemaOf(state, reference).content;

@@ -178,7 +178,8 @@ function readBlocks<T>(cursor: Cursor, target: T, readItem: (target: T) => void)
 }
 
 function spend(cursor: Cursor, items: number): void {
-  if (!((cursor.budget -= items) >= 0)) fail(`too many items for a payload of ${cursor.bytes.length} bytes`);
+  cursor.budget -= items;
+  if (!(cursor.budget >= 0)) fail(`too many items for a payload of ${cursor.bytes.length} bytes`);
 }
 
 /** Sets an own property, even if the key is `__proto__`. */

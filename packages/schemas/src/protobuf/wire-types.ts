@@ -109,7 +109,8 @@ export function checkWireTypes(
 ): UnknownField[] {
   const unknown: UnknownField[] = [];
   function spend(cost: number): void {
-    if ((budget -= cost) < 0) throw new Error(`too many fields for a payload of ${bytes.length} bytes`);
+    budget -= cost;
+    if (budget < 0) throw new Error(`too many fields for a payload of ${bytes.length} bytes`);
   }
   function addUnknown(...field: UnknownField): void {
     spend(unknownFieldCost + field[0].length);

@@ -66,8 +66,11 @@ export class Tally {
     const sorted = [...this.#latencies].toSorted(([one], [other]) => one - other);
     return wanted.map((percentile) => {
       let left = (percentile / 100) * this.#count;
-      const found = sorted.find(([, count]) => (left -= count) <= 0);
-      return (found?.[0] ?? 0) / 10;
+      for (const [tenthsOfMs, count] of sorted) {
+        left -= count;
+        if (left <= 0) return tenthsOfMs / 10;
+      }
+      return 0;
     });
   }
 

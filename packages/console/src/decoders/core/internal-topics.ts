@@ -74,8 +74,10 @@ function readable(message: AnyMessage, value: object): object {
   // Decode a limited number of bytes in total, because each embedded message has its own limit on elements.
   let bytesLeft = 64 * 1024;
   const embedded = (schema: AnyMessage, bytes: Buffer): object => {
+    bytesLeft -= bytes.length;
+    if (bytesLeft < 0 || bytes.length < 2) return bytes;
     try {
-      return (bytesLeft -= bytes.length) < 0 || bytes.length < 2 ? bytes : versioned(schema, bytes);
+      return versioned(schema, bytes);
     } catch {
       // The broker does not validate these bytes, so show them as they are.
       return bytes;
