@@ -78,6 +78,8 @@ test('a cluster survives a wrong URL, moves to another bucket and passes a drill
   await start(node);
   await operator.run('tidelog produce orders 101');
   await operator.waitFor('tidelog topics offsets orders --time earliest-local', '101');
+  // The segment of this topic stays active, so the bucket has its records in a tail.
+  await operator.produceNumbers('events', 100);
   await waitForBackup(operator);
   await node.signal('SIGTERM');
   await operator.run('cp -r wrong/topics wrong/tails old');
@@ -98,6 +100,7 @@ test('a cluster survives a wrong URL, moves to another bucket and passes a drill
   await drillOperator.step(backup, 'tidelog backup restore -c drill.properties --force');
   await drill.startAll();
   await drillOperator.expectNumbers('orders', 102);
+  await drillOperator.expectNumbers('events', 100);
 });
 
 test('a cluster keeps the data of a volume snapshot, and resumes its backup', requireTools('jq'), async () => {
