@@ -52,8 +52,8 @@ export type Transaction = {
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;
   /**
    * Waits for pending sends and commits. It aborts and rejects if one of them fails, or if an earlier Produce request
-   * has failed. As in kafkajs, you can catch a send that was rejected without being written, such as one with an invalid
-   * message, and commit the others.
+   * has failed. As in kafkajs, you can catch a send that was rejected without being written, such as one with an
+   * invalid message, and commit the others.
    */
   commit(): Promise<void>;
   /** Aborts the transaction. */
