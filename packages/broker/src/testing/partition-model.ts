@@ -107,6 +107,7 @@ export class ModelReplica {
       timeoutMs: 20,
       isEnabled: true,
       isBusy: false,
+      hasSlowDisk: false,
       standingOf: () => 'trusted' as const,
     };
     this.step({ type: 'progressChecked', check });

@@ -35,6 +35,15 @@ test('a leader with a busy event loop gives a follower twice the timeout', () =>
   expect(leader.checkProgress(500)).toBe('probation 3, alter isr [1,2]');
 });
 
+test('a leader removes no follower early until its own disk is no longer slow', () => {
+  const leader = leaderWithRecords();
+  leader.hasSlowDisk = true;
+  leader.fetch(2, 10);
+  expect(leader.checkProgress(20_000)).toBe('');
+  leader.hasSlowDisk = false;
+  expect(leader.checkProgress(500)).toBe('probation 3, alter isr [1,2]');
+});
+
 test('a slow follower leaves the ISR although its offset advances', () => {
   const leader = leaderWithRecords();
   leader.fetch(2, 10);

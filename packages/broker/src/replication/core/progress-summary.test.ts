@@ -30,6 +30,16 @@ test('a broker whose event loop was delayed reports itself as slow for one timeo
   expect([slowAt(0, 1000), slowAt(3500, 0), slowAt(4000, 0)]).toEqual([[1], [1], []]);
 });
 
+test('a disk delay of a quarter of the timeout is remembered for eight timeouts, unless the disk did not cause it', () => {
+  const summary = new ProgressSummary(1);
+  const isSlowAt = (now: number, waitedMs: number, maxStallMs?: number): boolean => {
+    reportOf(() => summary.addDiskDelay(waitedMs, maxStallMs), { summary, now });
+    return summary.hasSlowDisk;
+  };
+  expect([isSlowAt(0, 999), isSlowAt(500, 3000, 999)]).toEqual([false, false]);
+  expect([isSlowAt(1000, 1000), isSlowAt(32_500, 0), isSlowAt(33_000, 0)]).toEqual([true, true, false]);
+});
+
 test('a follower is accused only if it is on probation, and lag outside the ISR does not make it slow', () => {
   const report = reportOf((summary) => {
     summary.addFollower(2, { lagMs: 60_000, isInSync: false, isOnProbation: false });
