@@ -1,16 +1,15 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { DiskQueues } from './node-disk-queue.ts';
+import { DiskQueues, type OperationKind } from './node-disk-queue.ts';
 import { realTime } from './node-real-time.ts';
-import type { DiskPriority } from '../world/world.ts';
 
 function poolOf(threads: number, directories: readonly string[]) {
   const queues = new DiskQueues(threads);
   const latencies: number[] = [];
   const disks = directories.map((directory) => queues.isolate(directory, (ms) => latencies.push(ms)));
   /** Submits 100 operations. Returns the `finish` callbacks of those that have started, which grows over time. */
-  const flood = (path: string, priority: DiskPriority = 'normal'): (() => void)[] => {
+  const flood = (path: string, kind: OperationKind = 'normal'): (() => void)[] => {
     const started: (() => void)[] = [];
-    for (let i = 0; i < 100; i++) queues.submit(path, priority, (finish) => started.push(finish));
+    for (let i = 0; i < 100; i++) queues.submit(path, kind, (finish) => started.push(finish));
     return started;
   };
   return { queues, disks, latencies, flood };
@@ -30,15 +29,24 @@ test.each([4, 16])("low-priority reads leave half of a disk's share of %i thread
   expect(flood('/a/new.log')).toHaveLength(threads / 4);
 });
 
+test('appends overtake a backlog of syncs, which leave a quarter of the threads of their disk', () => {
+  const { flood } = poolOf(16, ['/a']);
+  const syncs = flood('/a/rolled.log', 'sync');
+  const appends = flood('/a/active.log');
+  expect([syncs.length, appends.length]).toEqual([6, 2]);
+  for (const finish of appends.splice(0)) finish();
+  expect([syncs.length, appends.length]).toEqual([6, 2]);
+});
+
 test.each([1, 4, 16])('with %i threads, every operation runs and is measured, even after the close', (threads) => {
   const { disks, latencies, flood } = poolOf(threads, ['/a', '/b']);
   flood('/b');
-  const floods = [flood('/a', 'low'), flood('/a')];
-  expect(disks[0]?.pendingOperations()).toBe(200);
+  const floods = [flood('/a', 'low'), flood('/a', 'sync'), flood('/a')];
+  expect(disks[0]?.pendingOperations()).toBe(300);
   expect(disks[0]?.oldestOperationMs()).toBeGreaterThan(0);
   disks[0]?.close();
   while (floods.some((started) => started.length > 0)) for (const started of floods) started.shift()?.();
-  expect(latencies).toHaveLength(200);
+  expect(latencies).toHaveLength(300);
   expect([disks[0]?.pendingOperations(), disks[0]?.oldestOperationMs()]).toEqual([0, 0]);
 });
 
