@@ -9,6 +9,7 @@ export type RejectionReason =
   | 'acksZeroFailure'
   | 'notJoined'
   | 'noController'
+  | 'raftUnavailable'
   | 'staleLeader'
   | 'outdated';
 

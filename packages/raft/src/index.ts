@@ -1,5 +1,5 @@
 export type { RaftHandler, RaftHandlers } from './handlers.ts';
-export { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
+export { BatchTooLargeError, NotLeaderError, RaftUnavailableError } from './not-leader-error.ts';
 export { defaultRaftConfig, type RaftConfig } from './raft-config.ts';
 export type { CommittedBatch, LeaderChange, RaftListener, SnapshotReader } from './raft-listener.ts';
 export type { Endpoint } from './core/voters/replica-key.ts';

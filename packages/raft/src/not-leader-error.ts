@@ -12,6 +12,11 @@ export class NotLeaderError extends Error {
   }
 }
 
+/** The rejection of a request by a node that is suspended or has shut down. */
+export class RaftUnavailableError extends Error {
+  override readonly name = 'RaftUnavailableError';
+}
+
 /** Thrown when the appended records exceed `internal.metadata.max.batch.size.in.bytes`. */
 export class BatchTooLargeError extends Error {
   override readonly name = 'BatchTooLargeError';

@@ -5,7 +5,7 @@ import { defaultLogConfig, LogStore } from '@tidelog/log';
 import type { RequestOf, Vote } from '@tidelog/protocol';
 import { parseRejectedVotes } from './rpc/describe-quorum.ts';
 import { writeVoteRequest } from './rpc/vote.ts';
-import { NotLeaderError } from './not-leader-error.ts';
+import { NotLeaderError, RaftUnavailableError } from './not-leader-error.ts';
 import { encodeBatch } from './storage/batch-codec.ts';
 import { memoryWorld, openNode, Recorder } from './testing/node-fixture.ts';
 
@@ -214,6 +214,7 @@ test.each([
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const described = node.handlers.describeQuorum({ topics }, { apiVersion: 2, listenerName: 'CONTROLLER' });
   await expect(described).rejects.toThrow('cannot write to its metadata disk');
+  await expect(described).rejects.toBeInstanceOf(RaftUnavailableError);
   expect(recorder.leaders).toEqual([]);
   isFull = false;
   await recorder.until(({ leaders }) => leaders.at(-1)?.isLeader === true);

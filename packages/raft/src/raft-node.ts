@@ -25,7 +25,7 @@ import {
   type SnapshotBytes,
 } from './handlers.ts';
 import { withHistoryCheck, type Send } from './history-check.ts';
-import { BatchTooLargeError, NotLeaderError } from './not-leader-error.ts';
+import { BatchTooLargeError, NotLeaderError, RaftUnavailableError } from './not-leader-error.ts';
 import type { RaftListener } from './raft-listener.ts';
 import { RaftMetrics } from './raft-metrics.ts';
 import type { RaftNodeOptions, RaftNodeState } from './raft-options.ts';
@@ -337,7 +337,7 @@ export class RaftNode {
     // log is loaded.
     if (this.#running === undefined) return this.#started.promise.then(() => this.#serve(request, listenerName));
     const { core, loop } = this.#running;
-    if (this.#isStopped) return Promise.reject(new Error('the Raft node has shut down'));
+    if (this.#isStopped) return Promise.reject(new RaftUnavailableError('the Raft node has shut down'));
     const token = this.#nextToken++;
     if (this.#isSuspended) {
       // Track the leader in memory, so that a broker in this process can still send heartbeats to it.
@@ -345,7 +345,7 @@ export class RaftNode {
       if (served.kind === 'beginQuorumEpoch' && served.leaderId !== core.leaderId) {
         loop.step({ kind: 'requestReceived', token, request });
       }
-      return Promise.reject(new Error(suspended));
+      return Promise.reject(new RaftUnavailableError(suspended));
     }
     return new Promise<ResponseTo<K>>((resolve, reject) => {
       // The cast is safe because the core's response always has the same kind as the request.
@@ -516,7 +516,7 @@ export class RaftNode {
   }
 
   #rejectWaiting(reason: string): void {
-    for (const { reject } of this.#waiting.values()) reject(new Error(reason));
+    for (const { reject } of this.#waiting.values()) reject(new RaftUnavailableError(reason));
     this.#waiting.clear();
   }
 }

@@ -1,5 +1,12 @@
 /** Returns the handlers for the Raft APIs, each guarded by an authorization check on the cluster resource. */
-import { bind, handler, type BoundHandler, type RequestContext, type VersionRange } from '@tidelog/net';
+import {
+  bind,
+  handler,
+  RejectedRequestError,
+  type BoundHandler,
+  type RequestContext,
+  type VersionRange,
+} from '@tidelog/net';
 import {
   AddRaftVoter,
   BeginQuorumEpoch,
@@ -15,7 +22,7 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
-import type { RaftHandler, RaftNode } from '@tidelog/raft';
+import { RaftUnavailableError, type RaftHandler, type RaftNode } from '@tidelog/raft';
 import { clusterResource, type Authorizer, type Operation } from '@tidelog/security';
 
 export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authorizer: Authorizer): BoundHandler[] {
@@ -25,7 +32,9 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
     { respond, operation, rejected }: Served<A>,
   ): BoundHandler => {
     const handle = (_: undefined, request: RequestOf<A>, context: RequestContext): Promise<ResponseInputOf<A>> =>
-      authorizer.authorize(context, operation, clusterResource) ? respond(request, context) : Promise.resolve(rejected);
+      authorizer.authorize(context, operation, clusterResource)
+        ? respond(request, context).catch(closeIfUnavailable)
+        : Promise.resolve(rejected);
     return bind(handler(api, versions, handle), undefined);
   };
   const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
@@ -54,6 +63,11 @@ export function quorumHandlers({ handlers }: Pick<RaftNode, 'handlers'>, authori
       respond: handlers.describeQuorum,
     }),
   ];
+}
+
+/** A closed connection makes the peer treat this node as crashed. The node has already logged the cause. */
+function closeIfUnavailable(error: unknown): never {
+  throw error instanceof RaftUnavailableError ? new RejectedRequestError('raftUnavailable', error.message) : error;
 }
 
 interface Served<A extends Api> {
