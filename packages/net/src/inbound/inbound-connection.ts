@@ -4,7 +4,8 @@
  *
  * The connection applies backpressure, so it never holds more of the client's data than the limits allow. It stops
  * reading while too many requests are in flight, the client is not reading its responses, or the client is throttled.
- * A large request also waits for queued.max.request.bytes.
+ * A large request also waits for queued.max.request.bytes. A client's request starts only while the event loop
+ * iteration has time for clients.
  *
  *    onData ─▶ frames ─▶ dispatcher.open ─▶ pipeline ─▶ outbox ─(end of loop iteration)─▶ one vectored write
  *       └──── pause / resume ◀── #isBlocked ◀──┘
@@ -250,12 +251,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
       abandoned.waitForCapacity(this.#onRequestCapacity);
       return false;
     }
-    if (!this.#pipeline.hasStarted) return true;
-    // While the response memory budget is exhausted, each connection runs only one request at a time.
-    if (!this.#responseBytes.hasCapacity) return false;
-    let decodedBytes = 0;
-    for (const call of this.#pipeline.calls) decodedBytes += call.decodedBytes;
-    return decodedBytes < this.shared.limits.connectionMaxDecodedBytes;
+    return this.#hasMemoryForAnother() && this.#hasTime();
   }
 
   onCallAdvanced(): void {
@@ -433,6 +429,20 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#pipeline.advance(now);
   }
 
+  #hasMemoryForAnother(): boolean {
+    if (!this.#pipeline.hasStarted) return true;
+    // While the response memory budget is exhausted, each connection runs only one request at a time.
+    if (!this.#responseBytes.hasCapacity) return false;
+    let decodedBytes = 0;
+    for (const call of this.#pipeline.calls) decodedBytes += call.decodedBytes;
+    return decodedBytes < this.shared.limits.connectionMaxDecodedBytes;
+  }
+
+  /** If this returns false, the connection resumes by itself. Other nodes never wait. */
+  #hasTime(): boolean {
+    return this.isNode || this.shared.budgets.clientTime.admit(this.#onRequestCapacity);
+  }
+
   #isBlocked(): boolean {
     const { limits } = this.shared;
     if (this.#state !== 'open' || this.#mutedUntil !== undefined || this.#outbox.isBackpressured) return true;
@@ -450,6 +460,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     if (isSmall && (!isScarce || this.#heldBytes < minBytesToPause)) return false;
     // A request that cannot start yet stays in the socket.
     if (this.#pipeline.hasQueued || this.#waitsForQuota()) return true;
+    if (isScarce && !this.#hasTime()) return true;
     if (this.isBackpressured) this.writeBytes.waitForCapacity(this.#onRequestCapacity);
     return this.isBackpressured;
   }

@@ -1,6 +1,7 @@
-/** The memory and connection budgets shared by all listeners of a process. */
+/** The memory, time and connection budgets shared by all listeners of a process. */
 import { Deadlines, type Metrics, type Millis, type World } from '@tidelog/base';
 import { ByteBudget } from '../socket/byte-budget.ts';
+import { ClientTime } from './client-time.ts';
 import { ConnectionBudget } from './connection-budget.ts';
 import type { FrameLimits } from '../socket/frame.ts';
 import { defaultNetworkLimits, type NetworkLimits } from './limits.ts';
@@ -31,6 +32,7 @@ export class NetworkBudgets {
   readonly clientConnections: ConnectionBudget;
   /** The connections of other nodes, which an overload by clients must not close. */
   readonly nodeConnections: ConnectionBudget;
+  readonly clientTime: ClientTime;
   readonly #abandonedByClients = new Map<string, ByteBudget>();
   readonly #abandonedByNodes = new Map<string, ByteBudget>();
 
@@ -53,6 +55,7 @@ export class NetworkBudgets {
     const maxBytes = Math.max(writeBytes, all.unreadResponsesMaxBytes) + 2 * all.unreadResponsesMaxBytes;
     this.clientConnections = new ConnectionBudget({ clock, maxBytes, minWaitMs: normalWaitMs });
     this.nodeConnections = new ConnectionBudget({ clock, maxBytes, minWaitMs: normalWaitMs });
+    this.clientTime = new ClientTime(world);
   }
 
   /** The requests of one API whose connections have closed but whose handlers are still running. */
