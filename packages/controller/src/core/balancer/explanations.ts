@@ -117,7 +117,7 @@ function messageOf(cause: MoveCause, { obstacle, brokerId }: Blocked, { bytesPer
   }
 }
 
-function fillingDisk(brokerId: number, { filledBy, hasSpareDirectory }: FillingDisk): string {
+function fillingDisk(brokerId: number, { filledBy, hasSpareDirectory, isHeldByRack }: FillingDisk): string {
   const problem =
     filledBy === 'other-files'
       ? "mostly with other programs' files or stray directories, so moving its replicas would not help. Remove those " +
@@ -126,8 +126,15 @@ function fillingDisk(brokerId: number, { filledBy, hasSpareDirectory }: FillingD
         'space or store as much, or the assignments are manual. Remove any other files, add disk space or a broker, ' +
         'or lower the retention.';
   const move = `tidelog disks move <topic> --broker ${brokerId} --to <path>`;
-  const advice = hasSpareDirectory ? ` Another log directory of the broker has space, which "${move}" can use.` : '';
-  return `A disk of broker ${brokerId} is filling, ${problem}${advice}`;
+  const sentences = [`A disk of broker ${brokerId} is filling, ${problem}`];
+  if (hasSpareDirectory) sentences.push(`Another log directory of the broker has space, which "${move}" can use.`);
+  if (isHeldByRack && filledBy === 'replicas') {
+    sentences.push(
+      'The broker is alone on its host or in its rack, so it keeps the replicas that give their partitions ' +
+        `redundancy. To move them anyway, run "${drain([brokerId])}".`,
+    );
+  }
+  return sentences.join(' ');
 }
 
 function subject(brokerIds: readonly number[]): string {
