@@ -55,6 +55,8 @@ export {
   maxReportedItems,
   type BlockedRetention,
   type BrokerPeer,
+  type CpuReport,
+  type CpuUsage,
   type DirectoryUsage,
   type DiskReport,
   type GroupReport,

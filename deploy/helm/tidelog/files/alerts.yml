@@ -28,7 +28,7 @@ groups:
       - record: node:tidelog_findings
         expr: >-
           max by (job, kafka_cluster, instance, cause) (
-            tidelog_health_findings{job="tidelog",cause=~"(disk|descriptors|certificate|limit|corrupt|logged)-.+"}
+            tidelog_health_findings{job="tidelog",cause=~"(disk|descriptors|certificate|limit|corrupt|logged)-.+|broker-busy"}
             or tidelog_health_findings{job="tidelog"} unless on (kafka_cluster, instance) node:tidelog_isolated{job="tidelog"}
           )
       - record: cluster:tidelog_findings
@@ -390,16 +390,15 @@ groups:
       - alert: TidelogCapacityLow
         expr: >-
           group by (kafka_cluster, instance, cause) (
-            node:tidelog_findings{job="tidelog",cause="limit-nearly-reached"} > 0
+            node:tidelog_findings{job="tidelog",cause=~"broker-busy|limit-nearly-reached"} > 0
             or min_over_time(cluster:tidelog_findings{job="tidelog",cause="client-throttled"}[25m]) > 0
             or label_replace(process_open_fds{job="tidelog"} / process_max_fds{job="tidelog"} > 0.8, "cause", "descriptors-low", "", "")
-            or label_replace(max_over_time(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="tidelog"}[5m]) < 0.1, "cause", "broker-busy", "", "")
           )
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The load is close to a limit{{ with $labels.instance }} on {{ . }}{{ end }} ({{ $labels.cause }})'
-          description: Reduce the load or raise the limit. "tidelog doctor" names the state limits and quotas.
+          description: Reduce the load or raise the limit. "tidelog doctor" names the CPU limits, state limits and quotas.
           runbook_url: docs/operate/troubleshooting.md#runbooks
       # The first condition also names the node for TidelogClientsRejected, and reports rejections that are too brief for it.
       - alert: TidelogMaintenanceNeeded

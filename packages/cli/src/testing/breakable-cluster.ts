@@ -32,6 +32,8 @@ export interface Faults {
   disk: 'failed' | 'hung' | undefined;
   /** The error with which the creation of the write test's file fails. */
   createError: DiskErrorCode | undefined;
+  /** If true, the node reports that it has always used its whole quota of half a core. */
+  isAtCpuLimit: boolean;
 }
 
 const host = '127.0.0.1';
@@ -73,7 +75,7 @@ export class BreakableCluster implements AsyncDisposable {
         'share.coordinator.state.topic.num.partitions': 1,
         ...settings?.({ ...address, directory }),
       });
-      const faults: Faults = { clockLeadMs: 0, disk: undefined, createError: undefined };
+      const faults: Faults = { clockLeadMs: 0, disk: undefined, createError: undefined, isAtCpuLimit: false };
       const wrapWorld = (world: World): World => ({ ...withFaults(world, faults), bucket: this.bucket });
       const process = new TestNode({ nodeId, texts, clusterId, links, wrapWorld, onLog: () => undefined });
       return { ...address, faults, process };
@@ -122,6 +124,10 @@ function withFaults(world: World, faults: Faults): World {
   return {
     ...world,
     clock: overriding(clock, { wall: () => clock.wall() + faults.clockLeadMs }),
+    readCpu: () => {
+      const usedMs = faults.isAtCpuLimit ? clock.monotonic() / 2 : 0;
+      return { processMs: usedMs, eventLoopMs: usedMs, waitedMs: 0, quotaCores: 0.5 };
+    },
     disk: overriding(disk, {
       replaceFileAsync: (path, content, options) =>
         faults.createError !== undefined && path.endsWith('.write-test')

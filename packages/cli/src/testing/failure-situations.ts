@@ -364,6 +364,11 @@ const clientSituations: readonly Situation[] = [
     expected: [is('limit-reached', /transactional_ids in max.state.bytes/, /raise the limit/)],
   },
   {
+    name: 'a CPU limit',
+    inflict: (cluster) => void (cluster.node(1).faults.isAtCpuLimit = true),
+    expected: [is('broker-busy', /Node 1 uses 100% of its CPU limit of 0.5 cores/, /Raise its CPU limit/)],
+  },
+  {
     name: 'a nearly reached limit',
     settings: () => ({ 'max.state.bytes': 'client_quotas:700' }),
     inflict: async ({ kafka }) => {

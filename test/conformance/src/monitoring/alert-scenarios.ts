@@ -96,6 +96,7 @@ const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'dead-letters-failing': { TidelogQueueStalled: 5 },
   'queue-without-workers': { TidelogQueueStalled: 10 },
   'queue-overdue': { TidelogQueueStalled: 5 },
+  'broker-busy': { TidelogCapacityLow: 5 },
   'limit-nearly-reached': { TidelogCapacityLow: 5 },
   'client-throttled': { TidelogCapacityLow: 30 },
   'certificate-expiring': { TidelogMaintenanceNeeded: 1 },
@@ -385,16 +386,12 @@ export const alertScenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a broker is overloaded',
+    name: 'a node is low on file descriptors',
     series: {
-      'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{instance="a"}': '0.5x4 0.05x24 0.5x30',
       'process_open_fds{instance="a"}': '10x4 90x24 10x30',
       'process_max_fds{instance="a"}': '100x60',
     },
-    alerts: [
-      { alert: 'TidelogCapacityLow', labels: { ...nodeA, cause: 'broker-busy' }, from: 15, until: 30 },
-      { alert: 'TidelogCapacityLow', labels: { ...nodeA, cause: 'descriptors-low' }, from: 10, until: 30 },
-    ],
+    alerts: [{ alert: 'TidelogCapacityLow', labels: { ...nodeA, cause: 'descriptors-low' }, from: 10, until: 30 }],
   },
   {
     name: 'a transaction exceeds the maximum timeout',

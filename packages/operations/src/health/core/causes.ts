@@ -170,6 +170,12 @@ export const causes = {
     summary: 'The state of the cluster is not fully known',
     advice: 'Check the /readyz endpoint and the log of each broker.',
   },
+  'broker-busy': {
+    severity: 'warning',
+    summary: 'A node uses nearly all the CPU time that it can get',
+    advice:
+      'Raise its CPU limit, add a broker, or reduce the load (docs/operate/troubleshooting.md#overloaded-broker).',
+  },
   'broker-crashing': {
     severity: 'warning',
     summary: 'A broker keeps crashing',

@@ -1,6 +1,6 @@
 /** The ambiguous cases of the health model. The CLI's health-model.integration.test.ts covers real clusters. */
 import { failureDomains, runSteps } from '@tidelog/base';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';
 import type { Examination, ExaminedBroker } from './examination.ts';
@@ -620,4 +620,54 @@ test('a failing identity provider explains failed links only if the nodes authen
 test('a default minimum ISR of 1 with three replicas is a note if no configuration file has more', () => {
   const low = { ...metadata, settings: { ...settings, 'min.insync.replicas': 1 } };
   expect(severitiesOf(report(1, { metadata: low }))).toEqual(['info low-redundancy']);
+});
+
+describe('a lack of CPU', () => {
+  const idle = { share: 0.2, quotaCores: 0.1 };
+  const full = { share: 0.98, quotaCores: 0.1 };
+  const throttled = { sustained: full, recent: full, waitingShare: 0.9 };
+  const crowded = { sustained: idle, recent: idle, waitingShare: 0.7 };
+  const mention = 'Node 2 recently had to wait for a CPU';
+  const withNode2 = (more: Partial<NodeReport>): string[] =>
+    problems({ reports: [report(1), report(2, more), report(3)] });
+  const diskWith = (latencyMs: number, pendingMs = 0): DirectoryReport[] => [
+    { path: '/data', isFull: false, usableBytes: -1, pendingWriteMs: 0, writeTest: { latencyMs, pendingMs } },
+  ];
+
+  test.each([
+    [full, 'Node 2 uses 98% of its CPU limit of 0.1 cores. Raise its CPU limit'],
+    [{ share: 0.9 }, 'Node 2 uses 90% of the one CPU core that handles its requests. Add a broker'],
+  ])('is reported with the limit: %o', (sustained, text) => {
+    expect(withNode2({ cpu: { ...throttled, sustained } })).toEqual([expect.stringContaining(`broker-busy: ${text}`)]);
+  });
+
+  test('is reported for a controller that only the other nodes can query', () => {
+    const { voters } = report(1);
+    const controller = { id: 9, address: addressOf(9), probe: ok, disks: { directories: [], cpu: throttled } };
+    const reports = ids.map((id) => report(id, { voters: [...voters, controller] }));
+    expect(problems({ reports })).toEqual([expect.stringContaining('broker-busy: Node 9 uses 98%')]);
+  });
+
+  test('is not reported for a start, a short peak or a crowded host', () => {
+    for (const cpu of [{ ...throttled, sustained: undefined }, { ...throttled, sustained: idle }, crowded]) {
+      expect(withNode2({ cpu })).toEqual([]);
+    }
+  });
+
+  test('is mentioned in the findings about the disk of that node, and about its peers', () => {
+    const slowDisks = ids.map((id) => report(id, { directories: diskWith(2500), cpu: id === 2 ? crowded : undefined }));
+    expect(problems({ reports: slowDisks }).map((text) => text.includes(mention))).toEqual([false, true, false]);
+    const reports = [report(1), report(2, { cpu: crowded }, { 3: timeout }), report(3)];
+    expect(problems({ reports })).toEqual([expect.stringMatching(new RegExp(`^network-partition.*${mention}`))]);
+  });
+
+  test.each([
+    { latencyMs: 3000, pendingMs: 0, causes: ['broker-busy'] },
+    { latencyMs: 0, pendingMs: 1500, causes: ['unknown', 'broker-busy'] },
+    { latencyMs: 0, pendingMs: 4000, causes: ['disk-slow', 'broker-busy'] },
+    { latencyMs: 0, pendingMs: 10_000, causes: ['disk-hung', 'broker-busy'] },
+  ])('explains a slow write, but not a pending one: $causes', ({ latencyMs, pendingMs, causes }) => {
+    const found = withNode2({ cpu: throttled, directories: diskWith(latencyMs, pendingMs) });
+    expect(found.map((text) => text.split(':')[0])).toEqual(causes);
+  });
 });

@@ -8,6 +8,7 @@ import { balancerFindings, withDrainAdvice } from './balancer-findings.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { clientFindings } from './client-findings.ts';
 import { bootstrapFindings, unknownStateFindings } from './connection-findings.ts';
+import { cpuFindings, withCpuAdvice } from './cpu-findings.ts';
 import { diskFindings } from './disk-findings.ts';
 import type { Examination } from './examination.ts';
 import { hiddenSettingFindings } from './hidden-settings.ts';
@@ -33,10 +34,11 @@ export function diagnose(examination: Examination): Finding[] {
     ...withProviderFindings(examination.reports, nodeFindings(examination, ofDisks)),
     ...hostFindings(examination.reports),
   ];
-  return [
+  const findings = [
     ...bootstrapFindings(examination),
     ...unknownStateFindings(examination),
     ...ofNodes.map((found) => withDrainAdvice(found, examination)),
+    ...cpuFindings(examination),
     ...voterFindings(examination, ofNodes),
     ...hiddenSettingFindings(examination.reports),
     ...progressFindings(examination, ofNodes),
@@ -47,7 +49,8 @@ export function diagnose(examination: Examination): Finding[] {
     ...retentionFindings(examination.reports),
     ...shareFindings(examination.reports),
     ...findingsOfOtherVersions(examination.reports),
-  ].toSorted(
+  ];
+  return withCpuAdvice(findings, examination).toSorted(
     (a, b) =>
       severities.indexOf(a.severity) - severities.indexOf(b.severity) ||
       causeOrder.indexOf(a.cause) - causeOrder.indexOf(b.cause),

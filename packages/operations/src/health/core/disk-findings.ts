@@ -2,6 +2,7 @@
 import { bytesText, shellWord } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
+import { isAtLimit } from './cpu-findings.ts';
 import { hasQuorum, isClusterWide, newestReport, type Examination } from './examination.ts';
 import type { DirectoryReport, DiskReport, NodeReport } from './node-report.ts';
 import { duration, joined } from './phrases.ts';
@@ -49,7 +50,7 @@ function disksOf(examination: Examination): NodeDisks[] {
 
 function directoryFinding(directory: DirectoryReport, node: NodeDisks): Finding | undefined {
   const { path, error, isFull, usableBytes, totalBytes = 0, pendingWriteMs, pendingReadMs = 0, writeTest } = directory;
-  const { nodeId, stallMs, healingTimeoutMs, isImpaired } = node;
+  const { nodeId, stallMs } = node;
   const subject = `The disk of node ${nodeId} (${path})`;
   if (error !== undefined) {
     const remedy = `${adviceFor(error)} After the repair, restart the node.`;
@@ -65,7 +66,7 @@ function directoryFinding(directory: DirectoryReport, node: NodeDisks): Finding 
   if (isFull) return spaceFinding(subject, directory, nodeId);
   if (writeTest?.error !== undefined) return writeErrorFinding(subject, writeTest.error, nodeId);
   const slowestMs = Math.max(waitMs, latencyMs);
-  if (slowestMs >= healingTimeoutMs / (isImpaired ? 4 : 2)) {
+  if (slowestMs >= slowDiskMs(node)) {
     return finding('disk-slow', `${subject} needs at least ${duration(slowestMs)} to complete a ${operation}.`, {
       nodeId,
     });
@@ -74,6 +75,12 @@ function directoryFinding(directory: DirectoryReport, node: NodeDisks): Finding 
   if (testMs === 0) return isLow ? spaceFinding(subject, directory, nodeId) : undefined;
   const problem = `${subject} may be slow or hung: a test write has been pending for ${duration(testMs)}.`;
   return finding('unknown', problem, { nodeId, remedy: 'Check again in a few seconds, and check the device.' });
+}
+
+/** A write takes several event loop iterations, so a node at its CPU limit sees seconds of delay on a healthy disk. */
+function slowDiskMs({ healingTimeoutMs, isImpaired, cpu }: NodeDisks): number {
+  if (isAtLimit(cpu?.recent)) return healingTimeoutMs;
+  return healingTimeoutMs / (isImpaired ? 4 : 2);
 }
 
 function spaceFinding(subject: string, directory: DirectoryReport, nodeId: number): Finding {

@@ -31,6 +31,8 @@ export interface NodeReport {
   readonly directories: readonly DirectoryReport[];
   /** Absent if the node can read and write its metadata log and Raft state. */
   readonly metadataDisk?: MetadataDiskFault | undefined;
+  /** Absent just after the start, and for a node that shares its process. */
+  readonly cpu?: CpuReport | undefined;
   /** The local replicas whose log is corrupt, has lost a segment, or cannot be opened in an online directory. */
   readonly corruptReplicas: readonly string[];
   /** The local replicas whose records outlive retention.ms because of a future timestamp. */
@@ -68,7 +70,23 @@ export interface NodeReport {
 }
 
 /** The part of a report that nodes also send to each other, because clients cannot query every node. */
-export type DiskReport = Pick<NodeReport, 'directories' | 'metadataDisk' | 'laggingVoters'>;
+export type DiskReport = Pick<NodeReport, 'directories' | 'metadataDisk' | 'laggingVoters' | 'cpu'>;
+
+export interface CpuReport {
+  /** The use during the last `health.stall.ms`. Absent until the node has been ready for that long. */
+  readonly sustained?: CpuUsage | undefined;
+  /** The use during the last few seconds. */
+  readonly recent: CpuUsage;
+  /** The part of those seconds, from 0 to 1, for which the event loop was ready to run but had no CPU. */
+  readonly waitingShare: number;
+}
+
+export interface CpuUsage {
+  /** The used part of the limit, from 0 to about 1. */
+  readonly share: number;
+  /** The limit, if it is the quota of a cgroup. Otherwise it is the one core that the event loop can use. */
+  readonly quotaCores?: number | undefined;
+}
 
 export interface LaggingVoter {
   readonly id: number;

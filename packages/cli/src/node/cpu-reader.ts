@@ -1,0 +1,58 @@
+/** Reads the CPU use of this process and, on Linux, its cgroup's quota and its waits for a CPU. */
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import type { CpuReading } from '@tidelog/base';
+
+/** `root` is the directory that contains `proc` and `sys`. Reading these files involves no disk. */
+export function cpuReader(root = '/'): () => CpuReading {
+  const cgroups = cgroupDirectories(root);
+  let waitedMs = 0;
+  return () => {
+    const all = process.cpuUsage();
+    // Node.js has had `threadCpuUsage` since version 22.19.
+    const eventLoop = (process as Partial<NodeJS.Process>).threadCpuUsage?.() ?? all;
+    const [, waitedNanos] = numbersIn(posix.join(root, 'proc/self/schedstat'));
+    if (waitedNanos !== undefined) waitedMs = waitedNanos / 1e6;
+    // The quota can change while the process runs.
+    const quotaCores = Math.min(...cgroups.map(quotaOf));
+    return { processMs: millisOf(all), eventLoopMs: millisOf(eventLoop), waitedMs, quotaCores };
+  };
+}
+
+/**
+ * Returns the directories of the process's cgroup and of its ancestors, whose quotas also apply. A container can have
+ * its own cgroup mounted in the place of the topmost one, and the others then do not exist.
+ */
+function cgroupDirectories(root: string): string[] {
+  const memberships = textOf(posix.join(root, 'proc/self/cgroup'));
+  const version1 = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(memberships)?.[1];
+  const path = version1 ?? /^0::(.*)$/m.exec(memberships)?.[1];
+  if (path === undefined) return [];
+  const mount = posix.join(root, version1 === undefined ? 'sys/fs/cgroup' : 'sys/fs/cgroup/cpu');
+  const names = path.split('/').filter((name) => name !== '');
+  return Array.from({ length: names.length + 1 }, (_, depth) => posix.join(mount, ...names.slice(0, depth)));
+}
+
+/** Without a limit, the quota is `max` in cgroup v2 and -1 in v1. */
+function quotaOf(directory: string): number {
+  const files = ['cpu.max', 'cpu.cfs_quota_us', 'cpu.cfs_period_us'];
+  const [quota = NaN, period = NaN] = files.flatMap((name) => numbersIn(posix.join(directory, name)));
+  return quota > 0 && period > 0 ? quota / period : Infinity;
+}
+
+function numbersIn(path: string): number[] {
+  return (textOf(path).match(/\S+/g) ?? []).map(Number);
+}
+
+/** Returns an empty string if the system lacks the file, or if the process cannot open it. */
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+}
+
+function millisOf({ user, system }: NodeJS.CpuUsage): number {
+  return (user + system) / 1000;
+}

@@ -1,0 +1,69 @@
+/** Names a lack of CPU time, which otherwise looks like slow disks and unresponsive peers. */
+import type { Finding } from '../../views/health.ts';
+import { finding, type Cause } from './causes.ts';
+import { isClusterWide, type Examination } from './examination.ts';
+import type { CpuReport, CpuUsage } from './node-report.ts';
+import { numbered } from './phrases.ts';
+
+/** A process that is throttled in most periods uses more than this part of its quota. */
+const busyShare = 0.85;
+/** Shorter waits for a CPU cannot explain a delay of seconds. */
+const minWaitingShare = 0.5;
+
+/** The causes that the CPU of the named node can explain. */
+const ownDelays: readonly string[] = ['disk-hung', 'disk-slow'] satisfies Cause[];
+/** The causes that the CPU of any node can explain, because the observer can be the slow one. */
+const delaysBetweenNodes: readonly string[] = [
+  'no-quorum',
+  'network-partition',
+  'node-unresponsive',
+  'metadata-stale',
+  'replication-stalled',
+  'broker-demoted',
+  'commit-stalled',
+  'unknown',
+] satisfies Cause[];
+
+export function isAtLimit(usage: CpuUsage | undefined): usage is CpuUsage {
+  return usage !== undefined && usage.share >= busyShare;
+}
+
+export function cpuFindings(examination: Examination): Finding[] {
+  return cpusOf(examination).flatMap(([nodeId, { sustained }]) => {
+    if (!isAtLimit(sustained)) return [];
+    const { share, quotaCores } = sustained;
+    const uses = `Node ${nodeId} uses ${Math.min(100, Math.round(100 * share))}% of`;
+    if (quotaCores === undefined) {
+      const remedy = 'Add a broker, or reduce the load (docs/operate/troubleshooting.md#overloaded-broker).';
+      return finding('broker-busy', `${uses} the one CPU core that handles its requests.`, { nodeId, remedy });
+    }
+    const cores = `${Number(quotaCores.toFixed(3))} ${quotaCores === 1 ? 'core' : 'cores'}`;
+    return finding('broker-busy', `${uses} its CPU limit of ${cores}.`, { nodeId });
+  });
+}
+
+/** Mentions the nodes that are short of CPU in the findings about delays. It neither adds nor removes a finding. */
+export function withCpuAdvice(findings: readonly Finding[], examination: Examination): Finding[] {
+  const starved = cpusOf(examination)
+    .filter(([, { recent, waitingShare }]) => isAtLimit(recent) || waitingShare >= minWaitingShare)
+    .map(([nodeId]) => nodeId);
+  return findings.map((found) => {
+    const { cause, nodeId, remedy } = found;
+    const ids = starved.filter(
+      (id) => delaysBetweenNodes.includes(cause) || (ownDelays.includes(cause) && id === nodeId),
+    );
+    if (ids.length === 0) return found;
+    const advice = `${numbered('Node', ids)} recently had to wait for a CPU, which can cause such delays.`;
+    return { ...found, remedy: `${remedy} ${advice}` };
+  });
+}
+
+/** Uses a node's own report or, for a controller or a broker that the observer cannot query, that of another node. */
+function cpusOf(examination: Examination): [number, CpuReport][] {
+  const cpus = new Map<number, CpuReport>();
+  for (const { voters, brokers } of isClusterWide(examination) ? examination.reports : []) {
+    for (const { id, disks } of [...voters, ...brokers]) if (disks?.cpu !== undefined) cpus.set(id, disks.cpu);
+  }
+  for (const { nodeId, cpu } of examination.reports) if (cpu !== undefined) cpus.set(nodeId, cpu);
+  return [...cpus].toSorted(([a], [b]) => a - b);
+}
