@@ -124,7 +124,7 @@ authorization:
   superUsers: []
 
 schemaRegistry:
-  # Serves the schema registry on port 8081 of the bootstrap Service, with the same TLS, users and ACLs as Kafka clients.
+  # Serves the schema registry on port 8081 of the Services, with the same TLS, users and ACLs as Kafka clients.
   enabled: true
 
 # The bootstrap Service.

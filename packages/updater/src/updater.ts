@@ -10,7 +10,7 @@ import {
   type Middleware,
 } from '@kubernetes/client-node';
 import { must } from '@tidelog/base';
-import { podOf, templateChangeOf } from './core/observed-state.ts';
+import { controllersOf, podOf, templateChangeOf } from './core/observed-state.ts';
 import { planUpdate, type Pod, type PresentPod } from './core/update-plan.ts';
 
 export interface UpdaterOptions {
@@ -60,7 +60,7 @@ export class Updater {
     const request = this.#apps.readNamespacedControllerRevision({ namespace, name: updateRevision });
     const templateChangedAt = templateChangeOf(await unlessStatus([forbidden, notFound], request));
 
-    const plan = planUpdate({ pods, templateChangedAt }, Date.now());
+    const plan = planUpdate({ pods, controllers: controllersOf(spec), templateChangedAt }, Date.now());
     if (plan.kind === 'done') return { isDone: true, message: 'all pods are up to date and ready' };
     if (plan.kind === 'wait') return inProgress(`waiting for ${plan.reason}`);
     if (plan.kind === 'delete') {

@@ -83,6 +83,16 @@ restart, and no pod reads them if Kubernetes rejects the StatefulSet. Scaling do
 {{- $controllers }}
 {{- end }}
 
+{{/* Lists the controllers' own addresses, which work while no pod is ready. Takes .root, .port and optionally .prefix. */}}
+{{- define "tidelog.bootstrapList" -}}
+{{- $addresses := list }}
+{{- range $id := until (int (include "tidelog.controllers" .root)) }}
+{{- $host := printf "%s-%d.%s" (include "tidelog.name" $.root) $id (include "tidelog.domain" $.root) }}
+{{- $addresses = append $addresses (printf "%s%s:%d" ($.prefix | default "") $host $.port) }}
+{{- end }}
+{{- join "," $addresses }}
+{{- end }}
+
 {{- define "tidelog.serviceAccount" -}}
 {{ .Values.serviceAccount.name | default (ternary (include "tidelog.name" .) "" .Values.serviceAccount.create) }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- $name := include "tidelog.name" . -}}
-# The bootstrap address for clients inside Kubernetes. It skips unready pods.
+# One address for all ready pods. It has no endpoint while no pod is ready, which an overload can cause.
 apiVersion: v1
 kind: Service
 metadata: {{- include "tidelog.metadata" (dict "root" . "annotations" .Values.service.annotations) | nindent 2 }}
@@ -25,7 +25,7 @@ spec:
 {{- range $id := until (int .Values.replicas) }}
 {{- $pod := printf "%s-%d" $name $id }}
 ---
-# The advertised address of one node. Unlike the pod's IP address, it survives a restart, so DNS caches stay valid.
+# The advertised and bootstrap address of one node. Unlike the pod's IP address, it survives a restart, so DNS caches stay valid.
 apiVersion: v1
 kind: Service
 metadata: {{- include "tidelog.metadata" (dict "root" $ "name" $pod) | nindent 2 }}
@@ -38,4 +38,7 @@ spec:
     - { name: internal, port: 9091 }
     - { name: client, port: 9092 }
     - { name: controller, port: 9093 }
+    {{- if $.Values.schemaRegistry.enabled }}
+    - { name: registry, port: 8081 }
+    {{- end }}
 {{- end }}

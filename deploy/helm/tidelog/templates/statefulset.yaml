@@ -26,6 +26,10 @@ spec:
     metadata:
       labels: {{- merge dict $ownPods.matchLabels .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
       annotations: {{- merge (dict "kubectl.kubernetes.io/default-container" "tidelog") .Values.podAnnotations | toYaml | nindent 8 }}
+        {{- if $isDiagnostic }}
+        # Shows the updater that no node runs in the container.
+        tidelog/diagnostic-mode: 'true'
+        {{- end }}
     spec:
       {{- include "tidelog.pod" . | nindent 6 }}
       {{- with include "tidelog.serviceAccount" . }}

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { podOf, templateChangeOf } from './observed-state.ts';
 
 const metadata = { uid: 'a', labels: { 'controller-revision-hash': 'new' }, creationTimestamp: new Date(1000) };
+const running = { state: { running: {} }, restartCount: 0 };
 const container = { name: 'tidelog', image: '', imageID: '', ready: false };
 
 /** Returns the status of a pod that was started at 2,000 ms. */
@@ -32,7 +33,20 @@ test.each<[string, object, V1PodStatus, object]>([
     'crashing',
     {},
     { containerStatuses: [0, 7].map((restartCount) => ({ ...container, restartCount })) },
-    { restarts: 7 },
+    { restarts: 7, isRunning: false },
+  ],
+  ['running', {}, { containerStatuses: [{ ...container, ...running }] }, { isRunning: true }],
+  [
+    'running only a sidecar',
+    {},
+    { containerStatuses: [{ ...container, ...running, name: 'sidecar' }] },
+    { isRunning: false },
+  ],
+  [
+    'in diagnostic mode',
+    { annotations: { 'tidelog/diagnostic-mode': 'true' } },
+    { containerStatuses: [{ ...container, ...running }] },
+    { isRunning: false },
   ],
 ])('converts a pod that is %s', (_, changes, status, expected) => {
   expect(podOf('pod-0', { metadata: { ...metadata, ...changes }, status }, 'new')).toMatchObject(expected);

@@ -13,6 +13,8 @@ const states = {
   oldRestarted: { kind: 'ready', isOutdated: true, since: 0, restarts: 2 },
   newStarting: { kind: 'unready', isOutdated: false, since: now },
   newDown: { kind: 'unready', isOutdated: false, since: 2 },
+  oldOverloaded: { kind: 'unready', isOutdated: true, since: 1, isRunning: true },
+  newOverloaded: { kind: 'unready', isOutdated: false, since: 1, isRunning: true },
   absent: { kind: 'absent' },
 } as const;
 type State = keyof typeof states;
@@ -23,8 +25,16 @@ function planOf(...given: readonly State[]): string {
 }
 
 function planAfterChange(templateChangedAt: number | undefined, given: readonly State[]): string {
-  const pods = given.map((state, id) => ({ name: `pod-${id}`, uid: `${id}`, restarts: 0, ...states[state] }));
-  const plan = planUpdate({ pods, templateChangedAt }, now);
+  const pods = given.map((state, id) => {
+    return {
+      name: `pod-${id}`,
+      uid: `${id}`,
+      restarts: 0,
+      isRunning: states[state].kind === 'ready',
+      ...states[state],
+    };
+  });
+  const plan = planUpdate({ pods, controllers: 3, templateChangedAt }, now);
   if (plan.kind === 'done') return 'done';
   if (plan.kind === 'wait') return `wait for ${plan.reason}`;
   const affected = plan.kind === 'delete' ? plan.pods : [plan.pod];
@@ -62,8 +72,32 @@ test.each<[string, State[], string]>([
   ['a corrected installation', ['oldDown', 'oldDown', 'oldDown'], 'delete pod-0 pod-1 pod-2'],
   ['the rollback of one faulty pod', ['newDown', 'newDown', 'oldLongDown'], 'delete pod-2'],
   ['the rollback of two faulty pods', ['newDown', 'oldDown', 'oldDown'], 'delete pod-1 pod-2'],
+  ['one controller is running', ['oldOverloaded', 'oldLongDown', 'oldLongDown'], 'delete pod-0 pod-1 pod-2'],
+  ['only the faulty pod is outdated', ['newOverloaded', 'newOverloaded', 'oldLongDown'], 'delete pod-2'],
+  [
+    'the running pods are mostly brokers',
+    ['oldLongDown', 'oldLongDown', 'oldOverloaded', 'oldOverloaded', 'oldOverloaded'],
+    'delete pod-0 pod-1 pod-2 pod-3 pod-4',
+  ],
 ])('a change during an outage replaces the outdated pods together: %s', (_, pods, expected) => {
   expect(planOf(...pods)).toBe(expected);
+});
+
+test('an overloaded cluster without a ready pod is not restarted, and the updater prints the command', () => {
+  expect(planOf('oldOverloaded', 'oldOverloaded', 'oldOverloaded')).toMatch(
+    /^wait for a pod to become ready.*"kubectl delete pod pod-0 pod-1 pod-2"$/,
+  );
+});
+
+test('in no state of three pods does the updater delete a running pod with another one while a quorum can exist', () => {
+  const all = Object.keys(states) as State[];
+  const isRunning = (state: State): boolean => states[state].kind === 'ready' || 'isRunning' in states[state];
+  for (const pods of all.flatMap((a) => all.flatMap((b) => all.map((c) => [a, b, c])))) {
+    const plan = planOf(...pods);
+    if (!plan.startsWith('delete') || pods.filter(isRunning).length < 2) continue;
+    const deleted = pods.filter((_, id) => plan.includes(`pod-${id}`));
+    expect(deleted.length === 1 || !deleted.some(isRunning), pods.join()).toBe(true);
+  }
 });
 
 test('Kubernetes has timestamps in seconds, so a pod that failed in the second of the change counts as earlier', () => {
@@ -113,11 +147,11 @@ test.each([
   { since: 1000, kind: 'delete' },
   { since: 3000, kind: 'wait' },
 ])('a rollback counts a terminating pod as unready since $since: $kind', ({ since, kind }) => {
-  const unready = { kind: 'unready', uid: 'a', since: 1000, restarts: 0 } as const;
+  const unready = { kind: 'unready', uid: 'a', since: 1000, restarts: 0, isRunning: false } as const;
   const pods = [
     { kind: 'absent', name: 'pod-0', since },
     { ...unready, name: 'pod-1', isOutdated: false },
     { ...unready, name: 'pod-2', isOutdated: true },
   ] as const;
-  expect(planUpdate({ pods, templateChangedAt: 2000 }, 100_000).kind).toBe(kind);
+  expect(planUpdate({ pods, controllers: 3, templateChangedAt: 2000 }, 100_000).kind).toBe(kind);
 });

@@ -26,6 +26,8 @@ export interface PresentPod {
   /** The wall-clock time at which the pod became ready or unready. A pod is unready from its creation. */
   readonly since: Millis;
   readonly restarts: number;
+  /** True if the node's process is running. It can then serve clients and vote, even if the pod is unready. */
+  readonly isRunning: boolean;
 }
 
 export type UpdatePlan =
@@ -45,29 +47,18 @@ const repeatedRestarts = 3;
 export interface ObservedState {
   /** One for each replica, in the order of their ordinals. */
   readonly pods: readonly Pod[];
+  /** The number of pods, starting with the first, that are controllers. */
+  readonly controllers: number;
   /** The wall-clock time of the last upgrade or rollback that changed the pod template, if it is known. */
   readonly templateChangedAt: Millis | undefined;
 }
 
-export function planUpdate({ pods, templateChangedAt = -Infinity }: ObservedState, now: Millis): UpdatePlan {
+export function planUpdate(state: ObservedState, now: Millis): UpdatePlan {
+  const { pods } = state;
   const outdated = pods.filter((pod): pod is PresentPod => pod.kind !== 'absent' && pod.isOutdated);
   const unready = outdated.filter(({ kind }) => kind === 'unready').toSorted((a, b) => a.since - b.since);
   const down = unready.filter(({ since }) => now - since >= downAfterMs);
-
-  const hasQuorum = pods.some(({ kind }) => kind === 'ready');
-  if (!hasQuorum && down.length > 0) {
-    // A template that is newer than the outage cannot have caused it.
-    const isOutageOlder = pods.every(({ since = Infinity }) => since <= templateChangedAt);
-    if (!isOutageOlder) {
-      return wait(
-        'the quorum to return. The outage may have begun after the last upgrade, so the new values may be faulty. ' +
-          `Roll back or, if they are correct, run "kubectl delete pod ${outdated.map(({ name }) => name).join(' ')}"`,
-      );
-    }
-    // The pods go together, because a single repaired pod could not form a quorum.
-    if (down.length === outdated.length) return { kind: 'delete', pods: down };
-    return wait(`the quorum to return, or all outdated pods to stay unready for ${downAfterMs / 1000} seconds`);
-  }
+  if (down.length > 0 && !pods.some(({ kind }) => kind === 'ready')) return planWithoutReadyPod(state, outdated, down);
 
   // Otherwise, replace one pod at a time, so that a faulty template takes down only one.
   for (const pod of pods) {
@@ -83,6 +74,33 @@ export function planUpdate({ pods, templateChangedAt = -Infinity }: ObservedStat
   const crashing = outdated.filter(({ restarts }) => restarts >= repeatedRestarts);
   const next = crashing.toSorted((a, b) => a.restarts - b.restarts).at(-1) ?? outdated.at(-1);
   return next === undefined ? { kind: 'done' } : { kind: 'evict', pod: next };
+}
+
+function planWithoutReadyPod(
+  { pods, controllers, templateChangedAt = -Infinity }: ObservedState,
+  outdated: readonly PresentPod[],
+  down: readonly PresentPod[],
+): UpdatePlan {
+  const command = `kubectl delete pod ${outdated.map(({ name }) => name).join(' ')}`;
+  // An overload can make every pod unready while the cluster serves its clients.
+  const runningControllers = pods.slice(0, controllers).filter((pod) => pod.kind !== 'absent' && pod.isRunning);
+  if (runningControllers.length > controllers / 2 && outdated.some(({ isRunning }) => isRunning)) {
+    return wait(
+      'a pod to become ready. Most controllers are running, so the cluster may be serving clients. ' +
+        `If "tidelog doctor" finds no active controller and the new values repair that, run "${command}"`,
+    );
+  }
+  // A template that is newer than the outage cannot have caused it.
+  const isOutageOlder = pods.every(({ since = Infinity }) => since <= templateChangedAt);
+  if (!isOutageOlder) {
+    return wait(
+      'the quorum to return. The outage may have begun after the last upgrade, so the new values may be faulty. ' +
+        `Roll back or, if they are correct, run "${command}"`,
+    );
+  }
+  // The pods go together, because a single repaired pod could not form a quorum.
+  if (down.length === outdated.length) return { kind: 'delete', pods: down };
+  return wait(`the quorum to return, or all outdated pods to stay unready for ${downAfterMs / 1000} seconds`);
 }
 
 function wait(reason: string): UpdatePlan {

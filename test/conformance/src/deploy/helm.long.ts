@@ -336,7 +336,7 @@ test('the schema registry accepts the names of the Service, and can be disabled'
   const hosts = ['tidelog:8081', `tidelog.${domain}:8081`, 'proxy', 'other'];
   expect(await Promise.all(hosts.map(statusFor))).toEqual([200, 200, 200, 403]);
   const exposing = manifests.filter((one) => JSON.stringify(one).includes('"port":8081'));
-  expect(exposing.map(({ kind }) => kind).sort()).toEqual(['NetworkPolicy', 'Service']);
+  expect(exposing.map(({ kind }) => kind).sort()).toEqual(['NetworkPolicy', 'Service', 'Service']);
   expect(JSON.stringify(await render({ schemaRegistry: { enabled: false } }))).not.toMatch(/:8081\b/);
 });
 

@@ -1,4 +1,5 @@
 /** Upgrades healthy and broken releases of the Helm chart on a real Kubernetes cluster. */
+import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { startLoad } from '../support/deploy/kubernetes-load.ts';
 import {
@@ -100,6 +101,46 @@ test('a rollback repairs a cluster in which a faulty upgrade has reached two pod
 
   await release.shell('helm rollback tidelog 1 -n streaming --wait');
   expect(await release.tidelog('consume greetings --from earliest --exit')).toContain('hello, world');
+});
+
+test('while no pod is ready, clients can start and an upgrade restarts no running pod', requireKubernetes, async () => {
+  // An overload makes the pods unready in the same way, but not reliably all of them.
+  const marker = '/var/lib/kafka/data/overloaded';
+  const command = ['bash', '-c', `[ ! -e ${marker} ] && /etc/kafka/docker/health`];
+  await using release = new KubernetesRelease({ readinessProbe: { exec: { command } } });
+  await release.install();
+  const before = await release.podIds();
+  const inEachPod = (line: string) =>
+    release.shell(`for id in 0 1 2; do kubectl -n streaming exec tidelog-$id -- ${line}; done`);
+  await inEachPod(`touch ${marker}`);
+  await release.kubectl('wait pod/tidelog-{0,1,2} --for condition=Ready=false --timeout 2m');
+
+  const notes = await release.shell('helm get notes tidelog -n streaming');
+  const [brokers, registries] = [9092, 8081].map((port) => must(new RegExp(`\\S+:${port}$`, 'm').exec(notes))[0]);
+  const bootstrap = `--bootstrap-server ${brokers}`;
+  expect(await release.tidelog(`consume greetings --from earliest --exit ${bootstrap}`)).toContain('hello, world');
+  for (const url of must(registries).split(',')) {
+    const get = `fetch("${url}/subjects").then((response) => console.log(response.status))`;
+    expect(await release.kubectl(`exec tidelog-0 -- node -e '${get}'`)).toBe('200\n');
+  }
+  const load = await startLoad(release);
+
+  await release.upgrade('config.num\\.partitions=2', '');
+  await poll(() => updaterLog(release)).toMatch(/kubectl delete pod tidelog-0 tidelog-1 tidelog-2|were down/);
+  expect(await release.podIds()).toEqual(before);
+  await inEachPod(`rm ${marker}`);
+  await release.kubectl('rollout status deployment/tidelog-updater --timeout 10m');
+  expect(await replacedSince(release, before)).toEqual([true, true, true]);
+  await load.verify();
+});
+
+test('an upgrade out of diagnostic mode replaces all pods together', requireKubernetes, async () => {
+  await using release = new KubernetesRelease();
+  await release.shell(`helm install tidelog deploy/helm/tidelog -n streaming -f values.yaml --create-namespace \
+    --set diagnosticMode.enabled=true
+    until kubectl -n streaming exec tidelog-2 -- true; do sleep 2; done`);
+  await release.upgrade();
+  expect(await release.tidelog('produce greetings hello')).toContain('Written');
 });
 
 test('a rolling restart respects the disruption budget, and all pods can stop at once', requireKubernetes, async () => {

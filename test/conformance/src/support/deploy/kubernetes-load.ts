@@ -7,6 +7,7 @@ import { expect } from 'vitest';
 import { image, type KubernetesRelease } from './kubernetes-release.ts';
 import { numbersBy } from '../steady-writer.ts';
 
+const bootstrapServers = [0, 1, 2].map((id) => `tidelog-${id}.streaming.svc.cluster.local:9092`).join();
 const partitions = 15;
 /** The target is 3 seconds. This limit tolerates a busy machine, but not a connection timeout or a stale DNS record. */
 const plannedStallMs = 9000;
@@ -73,7 +74,7 @@ async function startPod(release: KubernetesRelease, name: string): Promise<void>
   const container = {
     name: 'load',
     image,
-    command: ['node', '/load/main.mjs', 'tidelog.streaming.svc.cluster.local:9092', name, `${partitions}`],
+    command: ['node', '/load/main.mjs', bootstrapServers, name, `${partitions}`],
     resources: { requests: { cpu: '250m' } },
     volumeMounts: [{ name: 'load', mountPath: '/load' }],
     startupProbe: { tcpSocket: { port: 8000 }, periodSeconds: 1, failureThreshold: 120 },
