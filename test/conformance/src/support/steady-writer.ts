@@ -8,13 +8,13 @@ export interface SteadyWriterOptions {
   readonly partitions: number;
   /** Converts a number to the record value. Defaults to `String`. */
   readonly textOf?: (number: number) => string;
+  /** The number of records in each send, 300 by default. */
+  readonly atOnce?: number;
   /** Delay between batches, 50 ms by default. Increase it for slow consumers. */
   readonly pauseMs?: number;
   /** The longest outage that the writer outlasts. Defaults to that of the producer. */
   readonly deliveryTimeoutMs?: number;
 }
-
-const atOnce = 300;
 
 export class SteadyWriter {
   /** Number of acknowledged records. */
@@ -51,7 +51,7 @@ export class SteadyWriter {
     return this.count;
   }
 
-  async #run({ topic, partitions, textOf = String, pauseMs = 50 }: SteadyWriterOptions): Promise<void> {
+  async #run({ topic, partitions, textOf = String, atOnce = 300, pauseMs = 50 }: SteadyWriterOptions): Promise<void> {
     while (!this.#isStopped) {
       const numbers = Array.from({ length: atOnce }, (_, i) => this.count + i);
       this.#sentAt = performance.now();
