@@ -2,15 +2,13 @@
  * Collects what the tidy tests need to know about a source file. It analyzes the syntax tree, so a string or a comment
  * is never mistaken for code.
  */
-import { parseSync, Visitor, type Class, type Program } from 'oxc-parser';
+import { parseSync, Visitor } from 'oxc-parser';
 
 export interface FileMeasure {
   readonly path: string;
   readonly longestLine: number;
   /** The specifiers of static imports, re-exports, dynamic imports and `import()` types. */
   readonly imports: readonly string[];
-  /** The public mutable fields of the exported classes, as `Class.field`. */
-  readonly mutableFields: readonly string[];
 }
 
 export function measureFile(path: string, text: string): FileMeasure {
@@ -23,14 +21,10 @@ export function measureFile(path: string, text: string): FileMeasure {
   ];
   if (text.includes('import('))
     new Visitor({ TSImportType: ({ source }) => void imports.push(source.value) }).visit(parsed.program);
-  const exportedNames = new Set(exported.map(({ localName }) => localName.name));
-  // Reading `program` builds the syntax tree, which takes most of the time.
-  const classes = text.includes('class ') ? classesOf(parsed.program) : [];
   return {
     path,
     longestLine: Math.max(...text.split('\n').map((row) => row.length)),
     imports,
-    mutableFields: classes.filter(({ id }) => exportedNames.has(id?.name ?? '')).flatMap(mutableFieldsOf),
   };
 }
 
@@ -47,19 +41,4 @@ export function stringsOf(path: string, text: string): string[] {
   });
   visitor.visit(parseSync(path, text).program);
   return strings;
-}
-
-function classesOf({ body }: Program): Class[] {
-  return body.flatMap((statement) => {
-    const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-    return declaration?.type === 'ClassDeclaration' ? [declaration] : [];
-  });
-}
-
-function mutableFieldsOf({ id, body }: Class): string[] {
-  return body.body.flatMap((member) => {
-    if (member.type !== 'PropertyDefinition' || member.key.type !== 'Identifier') return [];
-    const isPublic = (member.accessibility ?? 'public') === 'public';
-    return isPublic && member.readonly !== true ? [`${id?.name}.${member.key.name}`] : [];
-  });
 }

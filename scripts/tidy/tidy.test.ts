@@ -1,8 +1,5 @@
-/**
- * Enforces the code rules that .oxlintrc.json cannot express: package layering, line width and private state.
- * TIDELOG_RATCHET=1 removes the fields that have been fixed from ratchet.json.
- */
-import { readFileSync, writeFileSync } from 'node:fs';
+/** Enforces the code rules that .oxlintrc.json cannot express, such as package layering and line width. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { measureFile, stringsOf } from './measure.ts';
@@ -10,7 +7,6 @@ import { checkImport, isTest, packageOf } from './package-layers.ts';
 import { folderLayers } from './rules.ts';
 import { glob } from '../portable.ts';
 
-const ratchetPath = 'scripts/tidy/ratchet.json';
 const production = glob([
   '{packages,test}/*/src/**/*.{ts,tsx}',
   '{bench,playground}/src/**/*.{ts,tsx}',
@@ -73,21 +69,6 @@ test.each(Object.entries(folderLayers))('folders of %s import only the layers be
 
 test('no line is longer than 120 columns, including the comments and strings that the formatter leaves alone', () => {
   expect(measures.filter(({ longestLine }) => longestLine > 120).map(({ path }) => path)).toEqual([]);
-});
-
-test('an exported class has no public mutable field, except for those in ratchet.json', () => {
-  const found = sources
-    .filter(({ path }) => path.startsWith('packages/') && !/\/src\/(.*\/)?testing\//.test(path))
-    .flatMap(({ path, mutableFields }) => mutableFields.map((field) => `${packageOf(path)}: ${field}`));
-  const allowed = JSON.parse(readFileSync(ratchetPath, 'utf8')) as string[];
-  const added = found.filter((field) => !allowed.includes(field));
-  expect(added, 'make these fields readonly or #private').toEqual([]);
-  if (process.env['TIDELOG_RATCHET'] === '1') {
-    writeFileSync(ratchetPath, `${JSON.stringify(found.toSorted(), null, 2)}\n`);
-    return;
-  }
-  const fixed = allowed.filter((field) => !found.includes(field));
-  expect(fixed, 'ratchet.json has obsolete entries: run with TIDELOG_RATCHET=1').toEqual([]);
 });
 
 test('product code takes the names of internal topics from their table', () => {

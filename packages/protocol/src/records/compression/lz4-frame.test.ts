@@ -74,7 +74,7 @@ test('an independent block cannot reference the previous block', () => {
 test('xxHash32 matches the reference test vectors', () => {
   expect(xxhash32(Buffer.alloc(0))).toBe(0x02cc5d05);
   expect(xxhash32(Buffer.from('abc'))).toBe(0x32d153ff);
-  const vector = 'Nobody inspects the spammish repetition'; // terminology: allow
+  const vector = 'Nobody inspects the spammish repetition';
   expect(xxhash32(Buffer.from(vector))).toBe(0xe2293b2f);
 });
 
