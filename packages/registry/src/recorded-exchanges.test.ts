@@ -5,7 +5,7 @@ import { silentLogger } from '@tidelog/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { SchemaRegistryApi } from './schema-registry-api.ts';
 import { MemoryStore, MemoryTopic } from './testing/memory-store.ts';
-import { TestWorld } from './testing/test-registry.ts';
+import { TestRegistryWorld } from './testing/test-registry.ts';
 
 interface Exchange {
   readonly method: string;
@@ -45,7 +45,7 @@ function expectedOf({ method, path, status, response }: Exchange): object {
 
 test("the responses match those of Confluent's registry, with the real worker", async () => {
   const store = new MemoryStore(new MemoryTopic());
-  const api = new SchemaRegistryApi({ store, world: new TestWorld(), logger: silentLogger });
+  const api = new SchemaRegistryApi({ store, world: new TestRegistryWorld(), logger: silentLogger });
   onTestFinished(() => api.close());
   const caller = { principal: 'User:admin', permissions: { onTopic: () => true, altersCluster: () => true } };
   expect(exchanges).toHaveLength(84);

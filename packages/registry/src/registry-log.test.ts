@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { SchemaWorker } from './formats/schema-thread.ts';
 import { RegistryLog } from './registry-log.ts';
 import { MemoryStore, MemoryTopic } from './testing/memory-store.ts';
-import { inlineWorker, record, startRegistry, TestWorld, type TestRegistry } from './testing/test-registry.ts';
+import { inlineWorker, record, startRegistry, TestRegistryWorld, type TestRegistry } from './testing/test-registry.ts';
 
 const unavailable = { error_code: 50301, message: expect.any(String) };
 const lose = (): never => {
@@ -204,7 +204,7 @@ test('the counter keeps an ID whose whole batch is lost', async () => {
 });
 
 /** Starts a registry whose store is slow, fails, loses responses and commits appends after their timeout. */
-function startFaulty(topic: MemoryTopic, world: TestWorld, random: SeededRandom): TestRegistry {
+function startFaulty(topic: MemoryTopic, world: TestRegistryWorld, random: SeededRandom): TestRegistry {
   const registry = startRegistry({ topic, world });
   registry.faults.beforeSync = async () => {
     await sleep(world, random.below(4));
@@ -222,7 +222,7 @@ function startFaulty(topic: MemoryTopic, world: TestWorld, random: SeededRandom)
 
 test.each([1, 2, 3])('an ID never refers to two schemas (Confluent #858, #2961), seed %i', async (seed) => {
   const topic = new MemoryTopic();
-  const world = new TestWorld();
+  const world = new TestRegistryWorld();
   const random = new SeededRandom(seed);
   const brokers = [0, 1, 2].map(() => startFaulty(topic, world, random));
   const schemas = new Map<number, string>();
@@ -278,7 +278,7 @@ test.each([1, 2, 3])('an ID never refers to two schemas (Confluent #858, #2961),
 
 test("a slow decision is not starved by another broker's confirmations", async () => {
   const topic = new MemoryTopic();
-  const world = new TestWorld();
+  const world = new TestRegistryWorld();
   const start = (): RegistryLog => new RegistryLog(new MemoryStore(topic), world, silentLogger);
   const writer = start();
   const other = start();

@@ -1,7 +1,7 @@
 import { ShardWriter, Timeline, type Decision } from '@tidelog/coordinator';
 import { Deadlines, must } from '@tidelog/base';
 import { expect, test } from 'vitest';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const decision: Decision = {
   records: [{ key: Buffer.from('k'), value: Buffer.from('v') }],
@@ -13,7 +13,7 @@ const decision: Decision = {
 };
 
 test('records that may be delayed are written with the next regular write or when their delay expires', async () => {
-  const cluster = await TestCluster.start({ brokers: 1 });
+  const cluster = await ScriptedCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);
@@ -62,7 +62,7 @@ test('records that may be delayed are written with the next regular write or whe
 
 test('a write that spans several batches is acknowledged only when the last one is committed', async () => {
   const settings = { 'replica.fetch.max.bytes': 1 };
-  const cluster = await TestCluster.start({ brokers: 2, log: { maxMessageBytes: 300 }, settings });
+  const cluster = await ScriptedCluster.start({ brokers: 2, log: { maxMessageBytes: 300 }, settings });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1, 2]] });
   await expect.poll(() => cluster.isSettled).toBe(true);
   const { world, replicas } = cluster.broker(1);

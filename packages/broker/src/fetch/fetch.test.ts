@@ -3,16 +3,16 @@ import { Chunks, must, Scheduler } from '@tidelog/base';
 import { batchesOf, buildBatch, ErrorCode, Fetch, type EncodeOf, type ResponseOf } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
 import { sessionEvictionMs } from './session-cache.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 let broker: TestBroker;
 
 beforeEach(async () => {
-  cluster = await TestCluster.start({ brokers: 1 });
+  cluster = await ScriptedCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1], [1]] });
   broker = cluster.broker(1);
 });
@@ -273,7 +273,7 @@ test('a consumer cannot use the session of a follower to bypass client quotas', 
 });
 
 test('a delayed fetch from an old connection does not reset the progress of the follower', async () => {
-  const pair = await TestCluster.start({ brokers: 2 });
+  const pair = await ScriptedCluster.start({ brokers: 2 });
   onTestFinished(() => pair.stop());
   await pair.stopBroker(2);
   pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });

@@ -4,14 +4,14 @@ import { batchesOf, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fetch, pause, produce, until, type FetchOptions } from '../testing/client.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const oneBatch = { position: { partitionMaxBytes: 1 } };
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 beforeEach(async () => {
-  cluster = await TestCluster.start({ brokers: 2, log: { allowsOffsetGaps: true, cleanupPolicy: ['compact'] } });
+  cluster = await ScriptedCluster.start({ brokers: 2, log: { allowsOffsetGaps: true, cleanupPolicy: ['compact'] } });
   cluster.controller.createTopic({ name: 'copy', topicId, replicas: [[1, 2]] });
   await until(() => cluster.isSettled, 'the logs to open');
 });

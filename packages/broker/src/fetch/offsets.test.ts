@@ -9,18 +9,18 @@ import {
 } from '@tidelog/protocol';
 import { produce, until } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 let broker: TestBroker;
 
 /**
  * Writes offsets 0-1 (timestamp 1000) in epoch 0, then offsets 2 (timestamp 3000) and 3 (timestamp 2000) in epoch 1.
  */
 beforeAll(async () => {
-  cluster = await TestCluster.start({ brokers: 1 });
+  cluster = await ScriptedCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   broker = cluster.broker(1);
   const at = (timestamp: number, count = 1): ReturnType<typeof batchOf> => {
@@ -105,7 +105,7 @@ test('DescribeProducers returns the producer and its last sequence number', asyn
 });
 
 test('a follower serves DescribeProducers from its replicated producer state', async () => {
-  const pair = await TestCluster.start({ brokers: 2 });
+  const pair = await ScriptedCluster.start({ brokers: 2 });
   try {
     pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
     const records = batchOf(['v'], { producerId: 7, producerEpoch: 2, baseSequence: 0 });
@@ -136,7 +136,7 @@ test('DescribeLogDirs returns the sizes of all partitions or of the requested on
 });
 
 test('the latest offset is unavailable until the high watermark reaches the new leader epoch', async () => {
-  const pair = await TestCluster.start({ brokers: 2 });
+  const pair = await ScriptedCluster.start({ brokers: 2 });
   try {
     pair.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
     const leader = pair.broker(1);

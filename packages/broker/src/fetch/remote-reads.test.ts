@@ -4,7 +4,7 @@ import { Manifests, MemoryBucket, segmentKey, Stamps, writeSegment, type RemoteS
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAg';
 const batchBytes = batchOf(['v0']).byteLength;
@@ -18,7 +18,7 @@ async function startTiered(brokerIds = [1]) {
   const bucket = new MemoryBucket();
   const error = vi.fn();
   const log = { segmentBytes: 2 * batchBytes, retentionMs: -1, remoteStorageEnable: true, localRetentionBytes: 0 };
-  const cluster = await TestCluster.start({
+  const cluster = await ScriptedCluster.start({
     brokers: brokerIds.length,
     bucket,
     log,
@@ -40,7 +40,7 @@ async function startTiered(brokerIds = [1]) {
   return { cluster, broker, bucket, segments, error };
 }
 
-async function upload(cluster: TestCluster, bucket: MemoryBucket, partitionId: number): Promise<RemoteSegment[]> {
+async function upload(cluster: ScriptedCluster, bucket: MemoryBucket, partitionId: number): Promise<RemoteSegment[]> {
   const { tier, epochs } = must(cluster.broker(1).replicas.get('orders', partitionId)?.log);
   const partition = { topicId, partition: partitionId };
   const stamps = new Stamps(new SeededRandom(1));

@@ -1,13 +1,13 @@
 import { ErrorCode } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { fetch, pause, produce } from '../testing/client.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 
 /** Restarts a leader that has committed two records, with a saved high watermark of 1 and no follower. */
-async function restartLeader(lagMs: number): Promise<TestCluster> {
-  const cluster = await TestCluster.start({ brokers: 2, settings: { 'replica.lag.time.max.ms': lagMs } });
+async function restartLeader(lagMs: number): Promise<ScriptedCluster> {
+  const cluster = await ScriptedCluster.start({ brokers: 2, settings: { 'replica.lag.time.max.ms': lagMs } });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
   for (const value of 'ab') await produce(cluster.broker(1), { topicId, values: [value] });

@@ -13,13 +13,13 @@ import {
 import { afterEach, expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import { RecordAges } from './describe-record-ages.ts';
 import { GroupLags, type PartitionLag } from './group-lag.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const hourMs = 3_600_000;
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 afterEach(() => cluster.stop());
 
@@ -28,7 +28,7 @@ afterEach(() => cluster.stop());
  * records, which are three, two and one hours old. `onRequest` runs before each request to a leader.
  */
 async function start(onRequest: (api: Api, brokerId: number) => unknown = () => undefined) {
-  cluster = await TestCluster.start({ brokers: 2 });
+  cluster = await ScriptedCluster.start({ brokers: 2 });
   cluster.controller.createTopic({ name: 't', topicId, replicas: [[1], [2], [2]] });
   const groups = new GroupHarness();
   groups.createTopic('t', 3, topicId);
@@ -161,7 +161,7 @@ test('the lag in time of a record without a timestamp counts from when the leade
 });
 
 test('the leader does not report the age of a record that compaction has removed', async () => {
-  cluster = await TestCluster.start({ brokers: 1, log: { cleanupPolicy: ['compact'], segmentBytes: 100 } });
+  cluster = await ScriptedCluster.start({ brokers: 1, log: { cleanupPolicy: ['compact'], segmentBytes: 100 } });
   cluster.controller.createTopic({ name: 't', topicId, replicas: [[1]] });
   const broker = cluster.broker(1);
   for (const hours of [3, 2, 1]) {

@@ -4,11 +4,11 @@ import { ProducerLimit } from '@tidelog/log';
 import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const { NONE, NOT_ENOUGH_REPLICAS: retry, MESSAGE_TOO_LARGE, OUT_OF_ORDER_SEQUENCE_NUMBER } = ErrorCode;
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 afterEach(() => cluster.stop());
 
@@ -32,7 +32,7 @@ const sendEach = (...sequences: number[]): Promise<number[]> => Array.fromAsync(
 
 /** The producers write the sequences 0 and 1. Broker 2 gets only the first, and becomes the leader. */
 async function start({ cause = 'expiry', producers = 1, restarts = false } = {}): Promise<void> {
-  cluster = await TestCluster.start({ brokers: 2, log: { cleanupPolicy: ['compact'], maxMessageBytes: 1000 } });
+  cluster = await ScriptedCluster.start({ brokers: 2, log: { cleanupPolicy: ['compact'], maxMessageBytes: 1000 } });
   cluster.controller.createTopic({ name: 'table', topicId, replicas: [[1]] });
   await until(() => cluster.broker(1).replicas.isSettled, 'the log to open');
   for (let producerId = 0; producerId < producers; producerId++) {

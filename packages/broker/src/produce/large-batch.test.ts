@@ -4,7 +4,7 @@ import { batchHeaderLength, buildBatch, ErrorCode, Produce, readBatchHeader, typ
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const timestamp = 1_700_000_000_000;
@@ -29,7 +29,7 @@ test('a large batch is scanned in steps, even if it is one buffer', () => {
 });
 
 test('Produce yields while it validates a large batch, and reports the invalid record', async () => {
-  const cluster = await TestCluster.start({ brokers: 1, log });
+  const cluster = await ScriptedCluster.start({ brokers: 1, log });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   const broker = cluster.broker(1);
@@ -95,7 +95,7 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])('a large %s batch is validate
 test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
   'Produce yields while it validates a small %s batch that expands to a large one',
   async (codec) => {
-    const cluster = await TestCluster.start({ brokers: 1 });
+    const cluster = await ScriptedCluster.start({ brokers: 1 });
     onTestFinished(() => cluster.stop());
     cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
     const broker = cluster.broker(1);
@@ -120,7 +120,7 @@ test.for<Codec>(['gzip', 'snappy', 'lz4', 'zstd'])(
 );
 
 test('only a compressed batch waits for the next iteration if the time budget is spent', async () => {
-  const cluster = await TestCluster.start({ brokers: 1 });
+  const cluster = await ScriptedCluster.start({ brokers: 1 });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   const broker = cluster.broker(1);
@@ -169,7 +169,7 @@ test('the headers of one record are scanned in steps, with the same result as in
 });
 
 test('Produce appends a large compressed batch, and reports an invalid record in another', async () => {
-  const cluster = await TestCluster.start({ brokers: 1, log });
+  const cluster = await ScriptedCluster.start({ brokers: 1, log });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   const batches = [compressedBatch('lz4', null), compressedBatch('lz4')];
@@ -181,7 +181,7 @@ test('Produce appends a large compressed batch, and reports an invalid record in
 });
 
 test('Produce drops a waiting large batch, and the rest of its request, if the client disconnects', async () => {
-  const cluster = await TestCluster.start({ brokers: 1, log });
+  const cluster = await ScriptedCluster.start({ brokers: 1, log });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   const broker = cluster.broker(1);

@@ -5,7 +5,7 @@ import { allowAll } from '@tidelog/security';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
 import { admitTransaction } from './produce-admission.ts';
 
@@ -50,7 +50,7 @@ test.each([
 });
 
 test('a transactional batch is rejected if the broker became leader after skipping its verification', async () => {
-  const cluster = await TestCluster.start({ brokers: 1 });
+  const cluster = await ScriptedCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const records = batchOf(['a'], { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true });
   let isHere = false;
@@ -76,7 +76,10 @@ test.each([null, 'id'])(
   'Produce yields between topics without partitions (transactional ID %s)',
   async (transactionalId) => {
     const authorize = vi.fn<() => boolean>(() => true);
-    const cluster = await TestCluster.start({ brokers: 1, authorizer: { ...allowAll, allowsAll: false, authorize } });
+    const cluster = await ScriptedCluster.start({
+      brokers: 1,
+      authorizer: { ...allowAll, allowsAll: false, authorize },
+    });
     onTestFinished(() => cluster.stop());
     await until(() => cluster.isSettled, 'the broker to apply the metadata');
     const broker = cluster.broker(1);
@@ -93,7 +96,7 @@ test.each([null, 'id'])(
 );
 
 test('Produce stops waiting for the transaction coordinator when its connection closes', async () => {
-  const cluster = await TestCluster.start({ brokers: 1 });
+  const cluster = await ScriptedCluster.start({ brokers: 1 });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 't', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ', replicas: [[1]] });
   const admit = vi.spyOn(TransactionVerifier.prototype, 'admit').mockReturnValue(new Promise(() => undefined));

@@ -4,16 +4,16 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { buildBatch, ErrorCode, InitProducerId, Produce, DeleteRecords } from '@tidelog/protocol';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const unknownId = 'UUUUUUUUUUUUUUUUUUUUUQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 let broker: TestBroker;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ brokers: 1 });
+  cluster = await ScriptedCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   cluster.controller.createTopic({ name: '__consumer_offsets', topicId: 'OOOOOOOOOOOOOOOOOOOOOQ', replicas: [[1]] });
   broker = cluster.broker(1);

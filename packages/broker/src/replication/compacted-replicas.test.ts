@@ -6,12 +6,12 @@ import { Chunks, must, silentLogger } from '@tidelog/base';
 import { batchesOf, buildBatch, buildEndTxnMarker, ErrorCode, Fetch, recordsOf } from '@tidelog/protocol';
 import { afterEach, expect, test } from 'vitest';
 import { until } from '../testing/client.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import type { Replica } from './replica.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const producer = { producerId: 7, producerEpoch: 0 };
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 let refetches: number;
 
 afterEach(() => cluster.stop());
@@ -19,7 +19,7 @@ afterEach(() => cluster.stop());
 /** Starts a cluster in which every batch has its own segment and every fetch returns one batch. */
 async function start(replicas: number[], name = 'table', deleteRetentionMs = 0): Promise<void> {
   refetches = 0;
-  cluster = await TestCluster.start({
+  cluster = await ScriptedCluster.start({
     brokers: 3,
     log: { cleanupPolicy: ['compact'], segmentBytes: 139, deleteRetentionMs, minCleanableDirtyRatio: 0 },
     settings: { 'replica.fetch.max.bytes': 1, 'replica.fetch.backoff.ms': 20, 'replica.fetch.wait.max.ms': 20 },

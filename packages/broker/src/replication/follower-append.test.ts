@@ -4,7 +4,7 @@ import { gapBatches } from '@tidelog/protocol/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
 import { batchOf } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const replicated = { origin: 'replication', leaderEpoch: 0, wallNow: 0 } as const;
@@ -15,7 +15,7 @@ test.each([
   { name: 'a gap batch', records: Chunks.of(...gapBatches(2)), isReplaced: false },
   { name: 'a batch of records', records: batchOf(['a', 'b'], inEpoch0), isReplaced: false },
 ])('a follower that ends within $name has its log replaced: $isReplaced', async ({ records, isReplaced }) => {
-  const cluster = await TestCluster.start({ brokers: 2, settings: { 'replica.fetch.backoff.ms': 10 } });
+  const cluster = await ScriptedCluster.start({ brokers: 2, settings: { 'replica.fetch.backoff.ms': 10 } });
   onTestFinished(() => cluster.stop());
   cluster.disconnect(2, 1);
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });

@@ -4,20 +4,20 @@ import { ErrorCode, Fetch, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/pr
 import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import { FollowedPartition } from './core/followed-partition.ts';
 import { applyFetched } from './follower-append.ts';
 import type { Replica } from './replica.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 afterEach(() => cluster.stop());
 
 /** Starts three replicas that have committed the record `a`. Every fetch returns one batch. */
 async function start(): Promise<void> {
   const settings = { 'replica.fetch.max.bytes': 1, 'replica.fetch.backoff.ms': 20, 'replica.fetch.wait.max.ms': 20 };
-  cluster = await TestCluster.start({ brokers: 3, settings: { ...settings, 'replica.lag.time.max.ms': 600_000 } });
+  cluster = await ScriptedCluster.start({ brokers: 3, settings: { ...settings, 'replica.lag.time.max.ms': 600_000 } });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2, 3]] });
   await produce(cluster.broker(1), { topicId, values: ['a'], timeoutMs: 60_000 });
   await until(() => [2, 3].every((id) => replicaOn(id).highWatermark === 1), 'the high watermark to propagate');

@@ -4,12 +4,12 @@ import { Chunks, must } from '@tidelog/base';
 import { buildBatch, DeleteRecords, ErrorCode } from '@tidelog/protocol';
 import { afterEach, expect, test, vi } from 'vitest';
 import { fetch, listOffset, produce, until } from '../testing/client.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import { DegradedReplicas } from './degraded-replicas.ts';
 import type { Replica } from './replica.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 afterEach(() => cluster.stop());
 
@@ -40,7 +40,7 @@ interface Scenario {
 
 async function loseSegment(scenario: Scenario): Promise<void> {
   const { copied, alone, lost, cleanupPolicy = lost === 0 ? 'compact' : 'delete', divergesWithIsr } = scenario;
-  cluster = await TestCluster.start({
+  cluster = await ScriptedCluster.start({
     brokers: 3,
     log: { cleanupPolicy: [cleanupPolicy], segmentBytes: 139, minCleanableDirtyRatio: 0 },
     settings: { 'replica.fetch.backoff.ms': 20, 'replica.fetch.wait.max.ms': 20 },

@@ -4,11 +4,11 @@ import { DeleteRecords, ErrorCode } from '@tidelog/protocol';
 import { fetch, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
 import type { TestBroker } from '../testing/test-broker.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const lines: string[] = [];
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 afterEach(async () => {
   lines.length = 0;
@@ -17,7 +17,7 @@ afterEach(async () => {
 
 async function start(brokers: number): Promise<void> {
   const note = (_: unknown, message: string): void => void lines.push(message);
-  cluster = await TestCluster.start({ brokers, logger: { ...silentLogger, warn: note, info: note } });
+  cluster = await ScriptedCluster.start({ brokers, logger: { ...silentLogger, warn: note, info: note } });
   const replicas = Array.from({ length: brokers }, (_, index) => index + 1);
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [replicas] });
   for (const id of replicas) cluster.broker(id).store.logDirs.setMinFreeSpace(['10%']);

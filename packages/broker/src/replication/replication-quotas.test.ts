@@ -1,11 +1,11 @@
 import { afterEach, expect, test } from 'vitest';
 import { DescribeLogDirs, ErrorCode } from '@tidelog/protocol';
 import { pause, produce, until } from '../testing/client.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
 const records = 20;
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 afterEach(() => cluster.stop());
 
@@ -24,7 +24,7 @@ async function start(side: 'leader' | 'follower', throttledReplicas: string): Pr
     'replica.fetch.wait.max.ms': 20,
     'replica.fetch.backoff.ms': 20,
   };
-  cluster = await TestCluster.start({ brokers: 2, settings });
+  cluster = await ScriptedCluster.start({ brokers: 2, settings });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
   configure(2, 'events', `${side}.replication.throttled.replicas`, throttledReplicas);
   configure(4, '', `${side}.replication.throttled.rate`, '1');

@@ -2,13 +2,13 @@ import { afterEach, expect, test } from 'vitest';
 import { ErrorCode } from '@tidelog/protocol';
 import { fetch, listOffset, pause, produce, until } from '../testing/client.ts';
 import { batchOf, valuesIn } from '../testing/records.ts';
-import { TestCluster, type ClusterOptions } from '../testing/test-cluster.ts';
+import { ScriptedCluster, type ClusterOptions } from '../testing/scripted-cluster.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
-let cluster: TestCluster;
+let cluster: ScriptedCluster;
 
 async function start(options: Partial<ClusterOptions> = {}, replicas: number[][] = [[1, 2, 3]]): Promise<void> {
-  cluster = await TestCluster.start({ brokers: 3, ...options });
+  cluster = await ScriptedCluster.start({ brokers: 3, ...options });
   cluster.controller.createTopic({ name: 'events', topicId, replicas });
 }
 

@@ -15,7 +15,7 @@ import { allowAll } from '@tidelog/security';
 import { expect, test } from 'vitest';
 import { produce } from '../testing/client.ts';
 import { quotasWith } from '../testing/quotas.ts';
-import { TestCluster } from '../testing/test-cluster.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
 import { TestController } from '../testing/test-controller.ts';
 import { TopicCreation } from '../topics/topic-creation.ts';
 import { describeConfigs } from '../api/admin/describe-configs.ts';
@@ -35,7 +35,7 @@ function send<A extends Api>(bound: BoundHandler, api: A, request: RequestInputO
 }
 
 test('DescribeProducers and ListOffsets return a repeated partition once', async () => {
-  const cluster = await TestCluster.start({ brokers: 1 });
+  const cluster = await ScriptedCluster.start({ brokers: 1 });
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1], [1]] });
   const broker = cluster.broker(1);
   await produce(broker, { topicId });

@@ -3,6 +3,6 @@ export { fetch, pause, until } from './client.ts';
 export { batchOf } from './records.ts';
 export { ShareBroker } from './share-broker.ts';
 export { StandaloneBroker } from './standalone-broker.ts';
-export { TestCluster } from './test-cluster.ts';
+export { ScriptedCluster } from './scripted-cluster.ts';
 export { VirtualBroker } from './virtual-broker.ts';
 export { LeaderState } from '../replication/core/leader-state.ts';

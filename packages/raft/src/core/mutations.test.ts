@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { defaultRaftConfig } from '../raft-config.ts';
 import { runSeed } from '../testing/sim-run.ts';
-import type { SimMutation } from '../testing/sim-cluster.ts';
+import type { SimMutation } from '../testing/sim-quorum.ts';
 
 const seeds = 150;
 

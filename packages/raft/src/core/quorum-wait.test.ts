@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { defaultRaftConfig } from '../raft-config.ts';
-import { SimCluster } from '../testing/sim-cluster.ts';
+import { SimQuorum } from '../testing/sim-quorum.ts';
 
-function staticQuorum(): { cluster: SimCluster; warningsOf: (id: number) => string[] } {
+function staticQuorum(): { cluster: SimQuorum; warningsOf: (id: number) => string[] } {
   const lines: string[] = [];
   const trace = (line: string): void => void lines.push(line);
   const shape = { seed: 1, members: 3, voters: 3, isStatic: true };
-  const cluster = new SimCluster({ ...shape, config: defaultRaftConfig, invariants: [], trace });
+  const cluster = new SimQuorum({ ...shape, config: defaultRaftConfig, invariants: [], trace });
   const warningsOf = (id: number): string[] =>
     lines.filter((line) => line.includes(` ${id}: log: the metadata quorum`));
   return { cluster, warningsOf };

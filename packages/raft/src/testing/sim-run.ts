@@ -4,7 +4,7 @@
 import { assert } from '@tidelog/base';
 import { raftInvariants, type Invariant } from './invariants.ts';
 import type { CoreConfig } from '../core/member.ts';
-import { SimCluster, type SimMutation } from './sim-cluster.ts';
+import { SimQuorum, type SimMutation } from './sim-quorum.ts';
 import { directoryIdOf, type SimMember } from './sim-member.ts';
 
 export interface SimRunOptions {
@@ -34,7 +34,7 @@ export function runSeed(options: SimRunOptions): SimRunResult {
   const { seed, config, invariants = raftInvariants(), mutation, trace } = options;
   const { isStatic = seed % 3 === 0 } = options;
   const { faultyMs = isStatic ? 12_000 : 8000 } = options;
-  const cluster = new SimCluster({
+  const cluster = new SimQuorum({
     seed,
     members: 5,
     voters: 3,
@@ -59,7 +59,7 @@ export function runSeed(options: SimRunOptions): SimRunResult {
   return { committed: cluster.leader()?.core?.log.highWatermark ?? 0, steps: cluster.steps, virtualMs: cluster.now };
 }
 
-function injectFault(cluster: SimCluster): void {
+function injectFault(cluster: SimQuorum): void {
   const { random, members, blockedLinks } = cluster;
   const any = members[random.below(members.length)] ?? cluster.member(1);
   const other = members[random.below(members.length)] ?? cluster.member(1);
@@ -84,7 +84,7 @@ function injectFault(cluster: SimCluster): void {
 }
 
 /** Crashes all members at once, shortly after an append. Any record committed by then must have been synced. */
-function powerFailure(cluster: SimCluster): void {
+function powerFailure(cluster: SimQuorum): void {
   const leader = cluster.leader();
   if (leader !== undefined) cluster.propose(leader);
   cluster.runUntil(cluster.now + cluster.random.below(40));
@@ -92,14 +92,14 @@ function powerFailure(cluster: SimCluster): void {
   for (const { id } of cluster.members) if (cluster.random.below(4) > 0) cluster.start(id);
 }
 
-function isolate({ members, blockedLinks }: SimCluster, { id }: SimMember): void {
+function isolate({ members, blockedLinks }: SimQuorum, { id }: SimMember): void {
   for (const other of members) {
     blockedLinks.add(`${id}>${other.id}`);
     blockedLinks.add(`${other.id}>${id}`);
   }
 }
 
-function changeVoters(cluster: SimCluster, leader: SimMember | undefined, any: SimMember): void {
+function changeVoters(cluster: SimQuorum, leader: SimMember | undefined, any: SimMember): void {
   if (leader?.core === undefined) return;
   const { voters } = leader.core.log;
   const known = voters.get(any.id);
@@ -116,7 +116,7 @@ function changeVoters(cluster: SimCluster, leader: SimMember | undefined, any: S
  * Replaces a member's disk if Raft's assumptions allow it. In a static quorum, no other member may be a fresh
  * voter. In a dynamic quorum, the member must not be in any voter set, because a majority could need its vote.
  */
-function replaceDisk(cluster: SimCluster, member: SimMember): void {
+function replaceDisk(cluster: SimQuorum, member: SimMember): void {
   if (cluster.isStatic) {
     const others = cluster.members.filter((other) => other !== member);
     if (!others.every(({ quorumState }) => quorumState !== undefined && quorumState.isFresh !== true)) return;
@@ -141,7 +141,7 @@ function replaceDisk(cluster: SimCluster, member: SimMember): void {
   cluster.start(member.id);
 }
 
-function heal(cluster: SimCluster): void {
+function heal(cluster: SimQuorum): void {
   const { members, network, blockedLinks } = cluster;
   blockedLinks.clear();
   network.lostPerMille = 0;
@@ -165,7 +165,7 @@ function heal(cluster: SimCluster): void {
   );
 }
 
-function describe({ members }: SimCluster): string {
+function describe({ members }: SimQuorum): string {
   return members
     .map(({ id, core }) => {
       if (core === undefined) return `${id} is down`;

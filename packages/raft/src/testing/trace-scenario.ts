@@ -18,7 +18,7 @@
  */
 import { raftInvariants } from './invariants.ts';
 import type { CoreConfig } from '../core/member.ts';
-import { SimCluster } from './sim-cluster.ts';
+import { SimQuorum } from './sim-quorum.ts';
 
 export function runScenario(text: string, config: CoreConfig): string {
   const runner = new ScenarioRunner(config);
@@ -44,7 +44,7 @@ export function runScenario(text: string, config: CoreConfig): string {
 
 class ScenarioRunner {
   #config: CoreConfig;
-  #cluster: SimCluster | undefined;
+  #cluster: SimQuorum | undefined;
   #lines: string[] = [];
   #isQuiet = false;
 
@@ -108,14 +108,14 @@ class ScenarioRunner {
     }
   }
 
-  #createCluster(shape: { members: number; voters: number; isStatic: boolean }): SimCluster {
+  #createCluster(shape: { members: number; voters: number; isStatic: boolean }): SimQuorum {
     const trace = (line: string): void => {
       if (!this.#isQuiet && !isRoutine(line)) this.#lines.push(line);
     };
-    return new SimCluster({ seed: 1, ...shape, config: this.#config, invariants: raftInvariants(), trace });
+    return new SimQuorum({ seed: 1, ...shape, config: this.#config, invariants: raftInvariants(), trace });
   }
 
-  #changeVoters(cluster: SimCluster, name: 'add' | 'remove', leaderId: number, id: number): void {
+  #changeVoters(cluster: SimQuorum, name: 'add' | 'remove', leaderId: number, id: number): void {
     const voter = cluster.member(id).key;
     const endpoints = [{ name: 'CONTROLLER', host: `n${id}`, port: 9093 }];
     const onResponse = ({ error }: { error: number }): void =>
@@ -128,7 +128,7 @@ class ScenarioRunner {
     }
   }
 
-  #describe({ members }: SimCluster): void {
+  #describe({ members }: SimQuorum): void {
     for (const { id, core } of members) {
       if (core === undefined) this.#lines.push(`${id} down`);
       else {
@@ -147,14 +147,14 @@ function isRoutine(line: string): boolean {
   return / (?:send fetch epoch|respond fetch hw=-?\d+$)/.test(line);
 }
 
-function replaceDisk(cluster: SimCluster, id: number): void {
+function replaceDisk(cluster: SimQuorum, id: number): void {
   const member = cluster.member(id);
   cluster.crash(id);
   member.replaceDisk(member.key.directoryId);
   cluster.start(id);
 }
 
-function isolate({ members, blockedLinks }: SimCluster, id: number): void {
+function isolate({ members, blockedLinks }: SimQuorum, id: number): void {
   for (const other of members) {
     blockedLinks.add(`${id}>${other.id}`);
     blockedLinks.add(`${other.id}>${id}`);

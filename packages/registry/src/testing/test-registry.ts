@@ -10,7 +10,7 @@ import { SchemaRegistryApi } from '../schema-registry-api.ts';
 import { MemoryStore, MemoryTopic, type Faults } from './memory-store.ts';
 
 /** A world whose clock jumps to the next timer whenever no promise can make progress. */
-export class TestWorld implements RegistryWorld {
+export class TestRegistryWorld implements RegistryWorld {
   readonly random = new SeededRandom(1);
   readonly #time = new VirtualTime({ minDelayMs: 0 });
   readonly clock = this.#time.clock;
@@ -58,7 +58,7 @@ export function tenant(name: string, ...grants: string[]): Caller {
 export interface TestRegistry {
   readonly api: SchemaRegistryApi;
   readonly topic: MemoryTopic;
-  readonly world: TestWorld;
+  readonly world: TestRegistryWorld;
   readonly faults: Faults;
   /** Sends a request such as `GET /subjects`, and returns the parsed body. A string body is sent unchanged. */
   // oxlint-disable-next-line typescript/no-explicit-any -- the tests assert the shape of each response
@@ -66,9 +66,9 @@ export interface TestRegistry {
 }
 
 export function startRegistry(
-  options: { topic?: MemoryTopic; world?: TestWorld; worker?: SchemaWorker } = {},
+  options: { topic?: MemoryTopic; world?: TestRegistryWorld; worker?: SchemaWorker } = {},
 ): TestRegistry {
-  const { topic = new MemoryTopic(), world = new TestWorld(), worker = inlineWorker } = options;
+  const { topic = new MemoryTopic(), world = new TestRegistryWorld(), worker = inlineWorker } = options;
   const store = new MemoryStore(topic);
   const api = new SchemaRegistryApi({ store, world, worker, logger: silentLogger });
   onTestFinished(() => api.close());

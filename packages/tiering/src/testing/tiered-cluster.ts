@@ -1,6 +1,6 @@
 /** A test cluster with one tiered partition and a bucket in memory. By default, every batch gets its own segment. */
 import type { Replica } from '@tidelog/broker';
-import { TestCluster, until } from '@tidelog/broker/testing';
+import { ScriptedCluster, until } from '@tidelog/broker/testing';
 import { ConfigResourceType } from '@tidelog/config';
 import { type TestSettings } from '@tidelog/config/testing';
 import { BucketError, Chunks, must, silentLogger, type Timers } from '@tidelog/base';
@@ -31,12 +31,12 @@ export interface TieredClusterOptions {
 
 export class TieredCluster {
   readonly bucket: MemoryBucket;
-  readonly nodes: TestCluster;
+  readonly nodes: ScriptedCluster;
   readonly ownership: { generation: number | undefined };
   /** The deadlines of the bucket requests in flight. They expire only when the test calls them. */
   readonly deadlines: Set<() => void>;
 
-  private constructor(nodes: TestCluster, parts: Pick<TieredCluster, 'bucket' | 'ownership' | 'deadlines'>) {
+  private constructor(nodes: ScriptedCluster, parts: Pick<TieredCluster, 'bucket' | 'ownership' | 'deadlines'>) {
     this.nodes = nodes;
     this.bucket = parts.bucket;
     this.ownership = parts.ownership;
@@ -52,7 +52,7 @@ export class TieredCluster {
       parts.deadlines.add(expire);
       return { cancel: () => void parts.deadlines.delete(expire) };
     };
-    const nodes = await TestCluster.start({
+    const nodes = await ScriptedCluster.start({
       brokers: 2,
       settings: {
         'replica.fetch.backoff.ms': 10,

@@ -5,7 +5,7 @@ import { ErrorCode, Fetch, Produce } from '@tidelog/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { produce } from '../../testing/client.ts';
 import { batchOf } from '../../testing/records.ts';
-import { TestCluster } from '../../testing/test-cluster.ts';
+import { ScriptedCluster } from '../../testing/scripted-cluster.ts';
 import { TopicCreation } from '../../topics/topic-creation.ts';
 
 const topicId = 'TTTTTTTTTTTTTTTTTTTTTQ';
@@ -16,7 +16,7 @@ const byName = { version: 12 };
 test('Produce and Fetch for unknown topics create no topic metrics and log no warnings', async () => {
   const lines: string[] = [];
   const keep: Logger['warn'] = (_, message) => lines.push(message);
-  const cluster = await TestCluster.start({ brokers: 1, logger: { ...silentLogger, warn: keep, error: keep } });
+  const cluster = await ScriptedCluster.start({ brokers: 1, logger: { ...silentLogger, warn: keep, error: keep } });
   onTestFinished(() => cluster.stop());
   cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1]] });
   const broker = cluster.broker(1);

@@ -57,7 +57,7 @@ interface PendingRequest {
   readonly correlation: number;
 }
 
-export class SimCluster {
+export class SimQuorum {
   readonly random: SeededRandom;
   readonly members: SimMember[];
   readonly network: SimNetwork;

@@ -8,7 +8,7 @@ export type ClusterOptions = Omit<TestBrokerOptions, 'nodeId' | 'controller' | '
   readonly brokers: number;
 };
 
-export class TestCluster {
+export class ScriptedCluster {
   readonly controller = new TestController();
   readonly #brokers = new Map<number, TestBroker>();
   readonly #disconnected = new Set<string>();
@@ -26,8 +26,8 @@ export class TestCluster {
     this.#options = options;
   }
 
-  static async start(options: ClusterOptions): Promise<TestCluster> {
-    const cluster = new TestCluster(options);
+  static async start(options: ClusterOptions): Promise<ScriptedCluster> {
+    const cluster = new ScriptedCluster(options);
     for (let nodeId = 1; nodeId <= options.brokers; nodeId++) {
       cluster.controller.registerBroker(nodeId, nodeId * 100, `rack-${nodeId}`);
       await cluster.startBroker(nodeId);
