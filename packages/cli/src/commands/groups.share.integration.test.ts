@@ -102,6 +102,7 @@ test.each([
   '--describe',
   '--delete',
   '--delete-offsets --topic orders',
+  '--reset-offsets --topic orders --to-latest --dry-run',
   '--reset-offsets --topic orders --to-latest --execute',
 ])("Kafka's group tools reject %s for a group of the other type", async (action) => {
   await start('scoped');

@@ -10,7 +10,7 @@ import {
 import type { TopicPartition } from '@tidelog/base';
 import type { OffsetChange } from '../views/groups.ts';
 import { offsetAfter, type ResetTarget } from './core/reset-offset.ts';
-import { groupRequests, type GroupKind } from './group-kinds.ts';
+import { groupRequests, readGroupKind, type GroupKind } from './group-kinds.ts';
 import { dateOf } from './offsets.ts';
 
 export interface ResetRequest {
@@ -24,7 +24,8 @@ export interface ResetRequest {
 /**
  * Returns the new offsets by group ID without committing them.
  * @throws {KafkaError} `INVALID_REQUEST` for a shift without a committed offset, `GROUP_ID_NOT_FOUND` if all
- * topics of a group that does not exist are selected, or the error of a failed offset lookup.
+ * topics of a group that does not exist are selected or the group is of the other kind, or the error of a failed
+ * offset lookup.
  */
 export async function planOffsetReset(admin: Admin, request: ResetRequest): Promise<Map<string, OffsetChange[]>> {
   const { groupIds, target } = request;
@@ -32,12 +33,14 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
   const committed = await requests.listOffsets(admin, groupIds);
   const partitionsOf = (groupId: string): readonly TopicPartition[] =>
     request.partitions ?? flattenPartitions(committed[groupId] ?? {});
+  const hasNoOffsets = (groupId: string): boolean => flattenPartitions(committed[groupId] ?? {}).length === 0;
   // Listing offsets reports no error for an unknown group, so describe the groups that have nothing to reset. A reset
   // of explicit partitions may create its group, as in Kafka.
   await requests.describe(
     admin,
     groupIds.filter((groupId) => partitionsOf(groupId).length === 0),
   );
+  if (request.kind === 'consumer') await rejectShareGroups(admin, groupIds.filter(hasNoOffsets));
   const all = groupIds.flatMap(partitionsOf);
   const list = (spec: OffsetSpec) =>
     admin.listOffsets(
@@ -59,6 +62,14 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
     throw new KafkaError('INVALID_REQUEST', `${problem}: ${reason}`);
   };
   return new Map(groupIds.map((groupId) => [groupId, partitionsOf(groupId).map((one) => plan(groupId, one))]));
+}
+
+/** Listing committed offsets reports no error for a share group either, but the commit would fail. */
+async function rejectShareGroups(admin: Admin, groupIds: readonly string[]): Promise<void> {
+  for (const groupId of groupIds) {
+    if ((await readGroupKind(admin, groupId)) !== 'share') continue;
+    throw new KafkaError('GROUP_ID_NOT_FOUND', `Cannot reset the committed offsets of ${groupId}: it is a share group`);
+  }
 }
 
 /** @throws {KafkaError} `NON_EMPTY_GROUP` if the group has members. */
