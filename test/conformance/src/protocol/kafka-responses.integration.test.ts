@@ -32,6 +32,7 @@ import {
   OffsetFetch,
   Produce,
   recordsOf,
+  ShareGroupHeartbeat,
   SyncGroup,
   TxnOffsetCommit,
   type RequestInputOf,
@@ -184,6 +185,45 @@ test('TxnOffsetCommit for a deleted group fails with GROUP_ID_NOT_FOUND from v6 
     return errorName(must(response.topics[0]?.partitions[0]).errorCode);
   };
   expect([await errorAt(5), await errorAt(6)]).toEqual(['ILLEGAL_GENERATION', 'GROUP_ID_NOT_FOUND']);
+});
+
+test.for([
+  ['OffsetCommit', 8],
+  ['OffsetCommit', 10],
+  ['TxnOffsetCommit', 5],
+  ['TxnOffsetCommit', 6],
+] as const)('%s v%i lists each topic once, with the result of each partition', async ([api, version]) => {
+  await awaitCoordinator(1);
+  const transactionalId = `${api}-${version}`;
+  const init = () => broker.send(InitProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
+  await expect.poll(init).toMatchObject({ errorCode: 0 });
+  const { producerId, producerEpoch } = await init();
+  const { topicId } = must((await kafka.admin.describeTopics([topic]))[topic]);
+  const byId = version === 10 || version === 6;
+  const ids = [metadataTopicId, topicId, 'UUUUUUUUUUUUUUUUUUUUUQ'];
+  const names = byId ? ids.map((id) => ({ topicId: id })) : ['a', topic, 'b'].map((name) => ({ name }));
+  const partitions = [0, 7, 1].map((partitionIndex) => ({ partitionIndex, committedOffset: 1, committedMetadata: '' }));
+  const request = { groupId: transactionalId, memberId: '', topics: names.map((name) => ({ ...name, partitions })) };
+  const { topics } = await (api === 'OffsetCommit'
+    ? broker.send(OffsetCommit, request, { version })
+    : broker.send(TxnOffsetCommit, { ...request, transactionalId, producerId, producerEpoch }, { version }));
+  const unknown = byId ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  expect(topics.map((one) => one.partitions.map(({ errorCode }) => errorCode))).toEqual([
+    [0, 0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+    [unknown, unknown, unknown],
+    [unknown, unknown, unknown],
+  ]);
+});
+
+test('OffsetFetch returns no offsets and no error for a share group', async () => {
+  const groupId = 'shared';
+  const join = { groupId, memberId: randomUUID(), memberEpoch: 0, subscribedTopicNames: [topic] };
+  expect(await broker.send(ShareGroupHeartbeat, join)).toMatchObject({ errorCode: 0 });
+  await commit('classic');
+  expect(await kafka.admin.listConsumerGroupOffsets(['classic', groupId])).toEqual({
+    classic: { [topic]: { 0: expect.objectContaining({ offset: 7 }) } },
+    [groupId]: {},
+  });
 });
 
 test('DescribeLogDirs does not list the metadata log', async () => {
