@@ -171,6 +171,17 @@ describe('AlterClientQuotas', () => {
     expect(harness.state.image.clientQuotas.entities.size).toBe(1);
   });
 
+  it('lists client-id before user in the response, whether it applies the entry or not', () => {
+    const app = { entityType: 'client-id', entityName: 'app' };
+    for (const key of ['producer_byte_rate', 'unknown']) {
+      const entries = [{ entity: [...alice, app], ops: [{ key, value: 1, remove: false }] }];
+      const response = cluster().decide((context) =>
+        decideAlterClientQuotas(context, { entries, validateOnly: false }),
+      );
+      expect(response.entries[0]?.entity).toEqual([app, ...alice]);
+    }
+  });
+
   it.each(rejections)('rejects %s', (_case, entity, key, value) => {
     expect(alter(cluster(), entity, key, value)).toBe(ErrorCode.INVALID_REQUEST);
   });

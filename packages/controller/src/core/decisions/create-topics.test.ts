@@ -108,6 +108,15 @@ describe('CreateTopics', () => {
     expect(create(1, 0)).toBe(ErrorCode.NONE);
   });
 
+  it('applies the last value of a repeated config key', () => {
+    const configs = ['invalid', '5'].map((value) => ({ name: 'retention.ms', value }));
+    const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs };
+    const request = { topics: [topic], timeoutMs: 1, validateOnly: false };
+    const { records, response } = runSteps(decideCreateTopics(cluster().context, request));
+    expect(records.filter(({ type }) => type === 'config')).toMatchObject([{ name: 'retention.ms', value: '5' }]);
+    expect(response.topics[0]?.configs?.find(({ name }) => name === 'retention.ms')?.value).toBe('5');
+  });
+
   it('returns a single INVALID_REQUEST result for a duplicate topic name', () => {
     const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const request = { topics: [topic, topic, { ...topic, name: 'u' }], timeoutMs: 1, validateOnly: false };

@@ -44,18 +44,19 @@ export function* decideAlterClientQuotas(
   const records: MetadataRecord[] = [];
   const repeated = duplicatesOf(yield* mapEach(request.entries, ({ entity }) => quotaEntityKey(entity)));
   const entries = yield* mapEach(request.entries, (entry): AlterClientQuotasResponse['entries'][number] => {
+    // As in Kafka, the response lists `client-id` before `user`, whatever their order in the request.
     const entity = sortedEntity(entry.entity);
     const current = image.clientQuotas.get(entity)?.values;
     const isNew = current === undefined && entry.ops.some(({ remove }) => !remove);
     const failure = repeated.has(quotaEntityKey(entity))
       ? invalid('The quota entity appears more than once in the request.')
       : (check(entry) ?? budget.take('client_quotas', isNew ? quotaBytes(entity) : 0));
-    if (failure !== undefined) return { ...failure, entity: entry.entity };
+    if (failure !== undefined) return { ...failure, entity };
     for (const { key, value, remove } of request.validateOnly ? [] : entry.ops) {
       const isSame = remove ? current?.has(key) !== true : current?.get(key) === value;
       if (!isSame) records.push({ type: 'clientQuota', entity, key, value: remove ? 0 : value, remove });
     }
-    return { errorCode: ErrorCode.NONE, errorMessage: null, entity: entry.entity };
+    return { errorCode: ErrorCode.NONE, errorMessage: null, entity };
   });
   return { records, response: { entries } };
 }
