@@ -23,3 +23,15 @@ export class RejectedRequestError extends Error {
     this.reason = reason;
   }
 }
+
+/** Rejects an API version that is older than any that the node serves (KIP-896). */
+export class OutdatedClientError extends RejectedRequestError {
+  readonly apiName: string;
+  readonly clientId: string | null;
+
+  constructor(problem: string, { apiName, clientId }: Pick<OutdatedClientError, 'apiName' | 'clientId'>) {
+    super('version', `${problem}. Upgrade the client, or raise its protocol version`);
+    this.apiName = apiName;
+    this.clientId = clientId;
+  }
+}

@@ -1,8 +1,11 @@
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
-import { createServer, type AddressInfo, type Server } from 'node:net';
+import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
+import { must } from '@tidelog/base';
 import { Kafka } from '@tidelog/client';
+import { Produce, RequestHeader } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, test, vi } from 'vitest';
 import { adminToken, BreakableCluster } from '../testing/breakable-cluster.ts';
@@ -48,6 +51,24 @@ test('doctor identifies healthy brokers, controller ports, HTTP servers and dead
   expect(ofMute).toContain('accepts connections but does not respond');
   web.close();
   mute.close();
+});
+
+test('doctor names each client that uses an API version that Kafka 4 has removed', async () => {
+  await using cluster = await createCluster();
+  for (const clientId of ['billing', 'audit']) {
+    const header = RequestHeader.encode(
+      { requestApiKey: Produce.key, requestApiVersion: 2, correlationId: 1, clientId },
+      1,
+    );
+    const length = Buffer.alloc(4);
+    length.writeInt32BE(header.length);
+    const socket = connect(must(cluster.brokers[0]).port, '127.0.0.1').resume();
+    socket.write(Buffer.concat([length, header]));
+    await once(socket, 'close');
+  }
+  const found = (): Promise<string> => findings(cluster.bootstrap, '--json');
+  await expect.poll(found).toMatch(/clientId=audit, reason=Produce v2 is not supported.*Upgrade the client/);
+  expect(await found()).toContain('clientId=billing');
 });
 
 test('doctor reports an advertised address that does not resolve', async () => {

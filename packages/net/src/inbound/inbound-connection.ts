@@ -29,7 +29,7 @@ import { Outbox } from '../socket/outbox.ts';
 import type { PartialFrameHolder, PartialFrames } from '../limits/partial-frames.ts';
 import type { Peer } from '../peer.ts';
 import { Pipeline, type PipelineOwner } from './pipeline.ts';
-import { RejectedRequestError } from '../rejected-request-error.ts';
+import { OutdatedClientError, RejectedRequestError } from '../rejected-request-error.ts';
 import { limited, type RejectedItem } from './rejections.ts';
 import { rawTokenMinBytes, toRawTokenResponse } from '../sasl/raw-tokens.ts';
 import { SaslServerAuthenticator, type ListenerSasl } from '../sasl/server-authenticator.ts';
@@ -270,7 +270,7 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
     this.#outbox.push(response, call.sentCallbacks ?? []);
   }
 
-  onCallRejected(call: Call, { error, resource, reason }: RejectedItem): void {
+  onCallRejected(call: Pick<Call, 'apiName' | 'clientId'>, { error, resource, reason }: RejectedItem): void {
     // Nodes handle and log the errors of their own requests.
     if (this.isNode) return;
     const { metrics, world, rejectionLog } = this.shared;
@@ -521,6 +521,8 @@ export class InboundConnection implements CallOwner, PipelineOwner<Call>, Partia
 
   #reject(error: unknown): void {
     if (error instanceof FrameError) this.#warn(`frame-${error.fault}`, `connection closed: ${error.message}`, {});
+    else if (error instanceof OutdatedClientError && !this.isNode)
+      this.onCallRejected(error, { error: 'UNSUPPORTED_VERSION', resource: undefined, reason: error.message });
     else if (error instanceof RejectedRequestError) {
       // A write with acks=0 fails routinely after a leader change. `onCallRejected` warns of lasting errors.
       const level = error.reason === 'acksZeroFailure' ? 'info' : 'warn';
