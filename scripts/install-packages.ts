@@ -2,7 +2,13 @@
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { isWorkspaceRoot, packageManagerOf, type PackageManager } from './package-manager.ts';
+import {
+  checkPackageManager,
+  checkTarball,
+  isWorkspaceRoot,
+  packageManagerOf,
+  type PackageManager,
+} from './package-manager.ts';
 import { run } from './portable.ts';
 import { packAll } from './release/pack.ts';
 
@@ -39,21 +45,32 @@ if (wanted.length < names.length || project === root) {
   process.exit(names.includes('--help') ? 0 : 2);
 }
 
+const missing = checkPackageManager(project);
+if (missing !== undefined) {
+  console.error(missing);
+  process.exit(1);
+}
+
 console.log(`Building ${wanted.map(({ name }) => name).join(', ')}...`);
 const staging = mkdtempSync(join(tmpdir(), 'tidelog-release-'));
+const warnings: string[] = [];
 try {
   const files = await packAll(staging, (name) => wanted.some((one) => one.name === name));
   // Without a manifest of its own, the directory would install into the nearest parent that has one.
   if (!existsSync(join(project, 'package.json'))) writeFileSync(join(project, 'package.json'), '{ "private": true }\n');
   for (const { name, installAs = name, isDev = false } of wanted) {
     const file = files.get(name) ?? '';
-    cpSync(file, join(project, 'vendor', basename(file)));
-    add([...(isDev ? ['-D'] : []), `${installAs}@file:vendor/${basename(file)}`]);
+    const tarball = `vendor/${basename(file)}`;
+    cpSync(file, join(project, tarball));
+    add([...(isDev ? ['-D'] : []), `${installAs}@file:${tarball}`]);
+    const warning = checkTarball(project, tarball);
+    if (warning !== undefined) warnings.push(warning);
   }
 } finally {
   rmSync(staging, { recursive: true, force: true });
 }
 console.log(`Installed into ${project}.`);
+for (const warning of warnings) console.warn(warning);
 
 /** Adds a dependency with the package manager that the project uses. */
 function add(args: readonly string[]): void {
