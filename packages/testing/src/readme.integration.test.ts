@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@tidelog/base';
@@ -17,10 +18,10 @@ const AsyncFunction = (async () => undefined).constructor as new (
   ...texts: string[]
 ) => (...values: unknown[]) => Promise<void>;
 
-/** Returns the first JavaScript block after a heading. */
+/** Returns the first JavaScript or TypeScript block after a heading, without its types. */
 function codeAfter(page: string, heading: string): string {
   const markdown = fs.readFileSync(join(import.meta.dirname, page), 'utf8');
-  return must(/^```js\n(.*?)^```/ms.exec(must(markdown.split(`# ${heading}\n`)[1]))?.[1]);
+  return stripTypeScriptTypes(must(/^```[jt]s\n(.*?)^```/ms.exec(must(markdown.split(`# ${heading}\n`)[1]))?.[1]));
 }
 
 /** Runs a code block that declares one test. */
@@ -28,7 +29,8 @@ async function runTest(code: string): Promise<void> {
   let body: ((context: object) => Promise<void>) | undefined;
   const declare = (_name: string, given: typeof body): void => void (body = given);
   const script = code.replaceAll(/^import (.*?) from ('.*?');/gm, 'const $1 = modules[$2];');
-  await new AsyncFunction('modules', 'test', `{${script}}`)({ ...modules, 'node:test': { test: declare } }, declare);
+  const run = new AsyncFunction('modules', 'test', 'expect', `{${script}}`);
+  await run({ ...modules, 'node:test': { test: declare } }, declare, expect);
   await must(body)({ after: onTestFinished });
 }
 
@@ -43,6 +45,10 @@ test('the recipe for TLS, SASL and ACLs passes as printed', async () => {
 
 test("the test in the project's README passes as printed", async () => {
   await runTest(codeAfter('../../../README.md', 'Run your tests on Tidelog'));
+});
+
+test('the test of a job queue passes as printed', async () => {
+  await runTest(codeAfter('../README.md', 'Job queues'));
 });
 
 test('a command reaches a fixed port on localhost, where the topics of --topic exist', async () => {
