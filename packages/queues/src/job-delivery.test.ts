@@ -18,6 +18,7 @@ function memberOf({ request, topicId }: QueueBroker) {
       const { responses } = await request(ShareFetch, { ...member, ...limits, shareSessionEpoch: 0, topics: topics() });
       return responses[0]?.partitions[0];
     },
+    close: () => request(ShareAcknowledge, { ...member, shareSessionEpoch: -1, topics: [] }),
     async accept() {
       const { responses } = await request(ShareAcknowledge, { ...member, shareSessionEpoch: 1, topics: accepted });
       return responses[0]?.partitions[0];
@@ -91,4 +92,14 @@ test("a job does not finish during a backup's hold, so that the backup cannot la
   endHold();
   await reported;
   expect(await status()).toMatchObject({ active: 0, waiting: 0 });
+});
+
+test("a member's jobs are released when its session ends, long before their locks expire", async () => {
+  const leader = await QueueBroker.start();
+  await leader.add(1, ['a']);
+  const member = memberOf(leader);
+  await member.fetch();
+  await member.close();
+  await leader.broker.time.advance(2000);
+  expect(await leader.status()).toMatchObject({ waiting: 1, active: 0 });
 });

@@ -83,3 +83,10 @@ test('a schedule adds no job while its owner lacks the permission to write', asy
   mayWrite = true;
   expect(await waitingAfterOccurrence()).toBe(1);
 });
+
+test.for(['resigns', 'stops'])('a queue is unloaded when its leader %s', async (how) => {
+  const { broker, queues, topicId } = await QueueBroker.start();
+  if (how === 'stops') await broker.stop();
+  else broker.standalone.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
+  await expect.poll(() => [queues.stats(), queues.unloaded()]).toEqual([[], []]);
+});

@@ -52,7 +52,11 @@ export class QueueBroker {
     return must(this.broker.standalone.broker.replicas.get(queue, 0));
   }
 
-  readonly request: ShareBroker['standalone']['request'] = (...args) => this.broker.standalone.request(...args);
+  readonly request: ShareBroker['standalone']['request'] = async (...args) => {
+    const response = await this.broker.standalone.request(...args);
+    this.queues.checkInvariants();
+    return response;
+  };
 
   readonly add = (requestId: number, ids: string[], fields: Fields<typeof AddJobs> = {}) => {
     const records = Chunks.of(buildBatch({ records: ids.map(jobOf) }));

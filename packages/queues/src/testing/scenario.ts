@@ -47,6 +47,7 @@ export class Scenario {
   decide<Result>(decide: (decision: Decision) => Result): Result {
     const decision = new Decision(this.#log.length, this.now, this.now);
     const result = decide(decision);
+    this.core.checkInvariants();
     for (const record of decision.batches.flat()) this.#log.push({ headers: [], ...record } as JobRecord);
     return result;
   }
@@ -108,6 +109,7 @@ export class Scenario {
       if (isKept && cursor.next()) this.core.replay(cursor, this.now);
     }
     this.core.restartLocks(this.now);
+    this.core.checkInvariants();
   }
 
   schedule(cron: string, timeZone: string): void {

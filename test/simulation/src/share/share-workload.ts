@@ -226,10 +226,19 @@ export class ShareWorkload {
   }
 
   #work(application: Application): Promise<void> {
-    application.requestListener = watchWorkerLocks(this.#cluster, this.#replaced, (nodeId) =>
-      this.#jobs.onFetch(nodeId),
-    );
+    application.requestListener = watchWorkerLocks(this.#cluster, this.#replaced, (nodeId) => {
+      this.#jobs.onFetch(nodeId);
+      this.#checkLocks();
+    });
     return runJobs(application, this.#jobs);
+  }
+
+  #checkLocks(): void {
+    try {
+      for (const { node } of this.#cluster.nodes) node?.broker?.broker.queues.checkInvariants();
+    } catch (error) {
+      this.#cluster.fail(new Violation('inconsistent job locks', String(error)));
+    }
   }
 
   #slot(name: string, program: (application: Application) => Promise<void>): Slot {
