@@ -269,6 +269,24 @@ test.each(cases)('%s requires %s for %s', async (_, need, principal, { api, requ
   }
 });
 
+const byName = table
+  .filter(({ need }) => !need.endsWith('CLUSTER'))
+  .map((one) => [one.api.name, one.need, one] as const);
+
+test.each(byName)('%s requires %s for its second item too', async (_, need, { api, request }) => {
+  const { harness, grant, send } = start();
+  if (api === DeleteTopics) await createOrders({ harness, grant, send });
+  const other = JSON.parse(JSON.stringify(request).replaceAll(name, 'audit')) as Record<string, unknown>;
+  const both = Object.entries(request as object).map(([field, value]) => {
+    return [field, Array.isArray(value) ? value.concat(other[field]) : value];
+  });
+  grant('User:alice', [need, 'ALLOW', 'LITERAL']);
+  const { response } = await send(api, Object.fromEntries(both) as never, 'User:alice');
+  const results = Object.values(response as object).find(Array.isArray) as { errorCode: number }[];
+  const denied = results.filter(({ errorCode }) => errorName(errorCode).endsWith('AUTHORIZATION_FAILED'));
+  expect([results.length, denied.map((one) => JSON.stringify(one).includes('audit'))]).toEqual([2, [true]]);
+});
+
 /** These APIs are authorized by token ownership instead of a single ACL; see delegation-tokens.test.ts. */
 const ofTokens = ['CreateDelegationToken', 'RenewDelegationToken', 'ExpireDelegationToken'];
 

@@ -110,6 +110,23 @@ test('each round adds the records below the high watermark', async () => {
   expect(await runRound()).toMatchObject({ values: 'a b c', endOffset: 3, isConsistent: true });
 });
 
+test.for(['succeeds', 'fails'])('the cleaner leaves the records of a round until its upload %s', async (result) => {
+  const config: Partial<LogConfig> = { cleanupPolicy: ['compact'], segmentBytes: 100, minCleanableDirtyRatio: 0 };
+  const { logs, log, bucket, hooks, commit, runRound } = await setUp(config);
+  const clean = () => logs.world.run(logs.store.cleaner.cleanFilthiest());
+  await commit('a');
+  await runRound();
+  for (const value of ['b', 'c', 'd']) await commit(value);
+  bucket.intercept = ({ operation, key }) => {
+    if (result === 'fails' && operation === 'put' && key.startsWith(tailsPrefix()))
+      throw new BucketError('denied', key, 'failed');
+  };
+  hooks.afterStep = async (step) => void (step === RoundStep.RECORDS && (await logs.store.cleaner.cleanFilthiest()));
+  expect([(await runRound()).values, log.cleanPoint]).toEqual([result === 'fails' ? 'a' : 'a b c d', 1]);
+  await clean();
+  expect(log.cleanPoint).toBe(3);
+});
+
 test('a checkpoint does not refer to a tail whose upload has failed', async () => {
   const { bucket, commit, runRound } = await setUp();
   await commit('a');

@@ -2,6 +2,7 @@
  * Tests the authorization of every broker API with no ACL, an ALLOW ACL, a DENY ACL and a prefixed ACL, for both an
  * authenticated and an anonymous client. The test fails if an API is missing from the access table.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { batchOf, pause, StandaloneBroker, until } from '@tidelog/broker/testing';
 import { randomUuid, SeededRandom, silentLogger } from '@tidelog/base';
 import { createLoopWorld } from '@tidelog/base/testing';
@@ -35,6 +36,7 @@ import { NodeBroker } from '../node-broker.ts';
 import { accessTable, fetchRequest, type Access, type TopicRef } from '../testing/access-table.ts';
 
 const orders: TopicRef = { name: 'orders', topicId: 'TTTTTTTTTTTTTTTTTTTTTQ' };
+const audit: TopicRef = { name: 'audit', topicId: 'DDDDDDDDDDDDDDDDDDDDDQ' };
 const nothing: TopicRef = { name: 'absent', topicId: 'NNNNNNNNNNNNNNNNNNNNNQ' };
 const admin = { principal: 'User:admin' };
 let standalone: StandaloneBroker;
@@ -47,13 +49,13 @@ beforeAll(async () => {
     name,
     topicId: randomUuid(random),
   }));
-  for (const { name, topicId } of [orders, ...internal]) {
+  for (const { name, topicId } of [orders, audit, ...internal]) {
     standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   }
   standalone.commit({ type: 'featureLevel', name: 'group.version', featureLevel: 1 });
   standalone.commit({ type: 'featureLevel', name: 'share.version', featureLevel: 2 });
   await until(
-    () => [...standalone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 4,
+    () => [...standalone.broker.replicas.all()].filter(({ role }) => role === 'leader').length === 5,
     'the leaders',
   );
   const initialized = async (): Promise<boolean> => {
@@ -157,6 +159,36 @@ test.each(cases)('%s v%i requires %s (as %s)', async (_, _version, _needs, princ
     expectRejected(access, need[1], await send(access, principal));
   }
 });
+
+/** Returns the request for `orders`, with the items of these resources in each list that names a resource. */
+function listing({ request }: Access, resources: readonly TopicRef[]): unknown {
+  const fieldOf = (named: TopicRef, field: string): unknown => (request(named) as Record<string, unknown>)[field];
+  const fields = Object.entries(request(orders) as object).map(([field, value]) => {
+    const isList = Array.isArray(value) && !isDeepStrictEqual(value, fieldOf(audit, field));
+    return [field, isList ? resources.flatMap((named) => fieldOf(named, field)) : value];
+  });
+  return Object.fromEntries(fields);
+}
+
+const withLists = accessTable.filter((access) => !isDeepStrictEqual(listing(access, []), access.request(orders)));
+
+test.each(withLists.map((access) => [access.api.name, access.version, access] as const))(
+  '%s v%i authorizes and serves its second item like a sole one',
+  async (_, _version, access) => {
+    grant('User:alice', [{ needs: access.needs }]);
+    const outcomeOf = async (principal: string, ...resources: TopicRef[]) => {
+      const response = await send({ ...access, request: () => listing(access, resources) }, principal);
+      const isListed = response.includes(audit.name) || response.includes(audit.topicId);
+      return { isListed, rejections: new Set(rejections(response)) };
+    };
+    for (const principal of ['User:alice', admin.principal]) {
+      const first = await outcomeOf(principal, orders);
+      const second = await outcomeOf(principal, audit);
+      const expected = { isListed: second.isListed, rejections: first.rejections.union(second.rejections) };
+      expect(await outcomeOf(principal, orders, audit)).toEqual(expected);
+    }
+  },
+);
 
 /** APIs that are forwarded to the controller, which has its own authorization tests. */
 const forwarded = new Set([

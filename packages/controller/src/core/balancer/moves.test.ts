@@ -196,6 +196,11 @@ describe('the cancellation of a move', () => {
     expect(new Cluster({ ...halfDone, ...change }).reasonsToCancel().length > 0).toBe(isCanceled);
   });
 
+  test('waits for a leader, because a new replica may have the only copy of some records', () => {
+    const cluster = new Cluster({ ...halfDone, isr: [], leader: -1, eligibleLeaderReplicas: [1] });
+    expect(cancelMoves(cluster.context, noIntentions)).toMatchObject({ records: [], hasMoves: true });
+  });
+
   test('restores the original replicas', () => {
     const cluster = new Cluster({ ...halfDone, isr: [1, 2, 3, 4] });
     cluster.apply(cancelMoves(cluster.context, noIntentions).records);

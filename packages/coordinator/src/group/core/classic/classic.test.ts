@@ -56,6 +56,17 @@ test("SyncGroup responses are sent only after the leader's assignment is committ
   expect([group.syncResult('a'), group.syncResult('b'), group.state]).toEqual(['gets zero', 'gets one', 'Stable']);
 });
 
+test.for([false, true])('a member that the assignment omits keeps nothing (failover: %s)', (failsOver) => {
+  const group = stablePair();
+  group.join('a', { metadata: 'other' });
+  group.join('b');
+  group.joinResult('a');
+  group.joinResult('b');
+  group.sync('a', { a: '0,1' });
+  if (failsOver) group.harness.failOver();
+  expect([group.sync('a'), group.sync('b').trim()]).toEqual(['gets 0,1', 'gets']);
+});
+
 test('a failure to write the assignment fails SyncGroup and starts a new rebalance', () => {
   const group = stablePair();
   group.join('a', { metadata: 'other' });

@@ -1,0 +1,93 @@
+/** Tests what tiering sets on a log through `LogTier`. `log-tier.backup.test.ts` tests that the log obeys. */
+import { Broker } from '@tidelog/broker';
+import { until, VirtualBroker } from '@tidelog/broker/testing';
+import { must, transactionTopic, zeroUuid } from '@tidelog/base';
+import { RemoteOwnerState } from '@tidelog/metadata';
+import { Manifests, MemoryBucket } from '@tidelog/remote';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { addTiering } from './remote-log-manager.ts';
+import { producer, TieredCluster, topicId, type TieredClusterOptions } from './testing/tiered-cluster.ts';
+
+const backup = {
+  type: 'remoteTopic',
+  topicId,
+  startOffsets: [0],
+  endOffsets: [0],
+  lastEpochs: [0],
+  originKey: '',
+  originTopicId: zeroUuid,
+  originEpoch: 0,
+  inheritedOffsets: [],
+  restoredOffsets: [],
+  discardedOffsets: [],
+} as const;
+
+async function start(options: TieredClusterOptions): Promise<TieredCluster> {
+  const cluster = await TieredCluster.start(options);
+  onTestFinished(() => cluster.nodes.stop());
+  return cluster;
+}
+
+test('a batch with the sequence of an inherited record is not a duplicate', async () => {
+  const cluster = await start({ replicas: [1] });
+  await cluster.put('a=1', { ...producer, baseSequence: 0 });
+  cluster.nodes.controller.commit({ ...backup, inheritedOffsets: [1] });
+  await cluster.change({ leader: 1 });
+  await cluster.put('b=1', { ...producer, baseSequence: 0 });
+  expect(await cluster.localRecords(1)).toBe('a=1 b=1');
+});
+
+test("each replica follows the backup's end offset without another assignment", async () => {
+  const cluster = await start({ replicas: [1, 2], topic: { 'internal.segment.bytes': 1000 } });
+  await cluster.put('a=1 b=1');
+  const shares = (): number[] => [1, 2].map((id) => cluster.log(id).tier.remoteBytes / cluster.log(id).sizeInBytes);
+  expect(shares()).toEqual([0, 0]);
+  cluster.nodes.controller.commit({ ...backup, endOffsets: [1] });
+  await expect.poll(shares).toEqual([0.5, 0.5]);
+});
+
+test.for([1, 2])('an interrupted download does not resume after broker %i has become the leader', async (leader) => {
+  const cluster = await start({ replicas: [1, 2] });
+  await cluster.put('a=1');
+  const { tier } = cluster.log(2);
+  tier.markDownload('partialDownload');
+  cluster.nodes.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
+  await until(() => cluster.nodes.isSettled, 'the partition to go offline');
+  expect(tier.markers.partialDownload).toBe(true);
+  await cluster.change({ leader });
+  expect(tier.markers.partialDownload).toBe(false);
+});
+
+test('a restored cluster applies no total retention until it is promoted', async () => {
+  const cluster = await start({ replicas: [1] });
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  const owner = { type: 'remoteOwner', generation: 1, ownerId: zeroUuid } as const;
+  cluster.nodes.controller.commit({ ...owner, state: RemoteOwnerState.READ_ONLY });
+  cluster.configure({ 'retention.bytes': 1 });
+  await cluster.runRetention(1);
+  expect(cluster.pointer.startOffset).toBe(0);
+  cluster.nodes.controller.commit({ ...owner, state: RemoteOwnerState.OWNER });
+  await cluster.runRetention(1);
+  expect(cluster.pointer.startOffset).toBe(2);
+});
+
+test('the transaction log keeps the outcomes from a minute before the newest consistent checkpoint', async () => {
+  const bucket = new MemoryBucket();
+  const storage = { bucket, manifests: new Manifests(bucket), ownership: { generation: undefined } };
+  const virtual = await VirtualBroker.start(undefined, (options) => {
+    const broker = new Broker(options);
+    addTiering(broker, { ...options, storage });
+    return broker;
+  });
+  const spyOn = async (topic: string) =>
+    vi.spyOn(must((await virtual.createTopic(topic)).log).tier.backup, 'cleanOnlyBefore');
+  const ofTransactions = await spyOn(transactionTopic);
+  const ofOrders = await spyOn('orders');
+  await virtual.time.advance(60_000);
+  expect(ofTransactions).toHaveBeenLastCalledWith(Infinity);
+  virtual.standalone.commit({ type: 'remoteCheckpoint', sequence: 1, key: '', consistentAt: 100_000 });
+  await virtual.time.advance(60_000);
+  expect(ofTransactions).toHaveBeenLastCalledWith(40_000);
+  expect(ofOrders).not.toHaveBeenCalled();
+});
