@@ -122,11 +122,11 @@ describe('when a crashed broker is fenced', () => {
     expect(await ends).toEqual(new Map());
   });
 
-  test('retention stops waiting for its committed offsets', async () => {
+  test('retention stops waiting for the coordinator', async () => {
     createOnCrashedBroker(offsetsTopic);
     await broker.createTopic('events', { configs: { 'retention.waits.for.groups': 'billing' } });
     const cleaned = broker.standalone.broker.cleanLogs();
-    await fenceDuring('OffsetFetch');
+    await fenceDuring('ShareGroupDescribe');
     await expect(cleaned).resolves.toBeUndefined();
   });
 

@@ -61,9 +61,9 @@ test('doctor names each client that uses an API version that Kafka 4 has removed
       1,
     );
     const length = Buffer.alloc(4);
-    length.writeInt32BE(header.length);
+    length.writeInt32BE(header.byteLength);
     const socket = connect(must(cluster.brokers[0]).port, '127.0.0.1').resume();
-    socket.write(Buffer.concat([length, header]));
+    socket.write(Buffer.concat([length, header.toBuffer()]));
     await once(socket, 'close');
   }
   const found = (): Promise<string> => findings(cluster.bootstrap, '--json');

@@ -21,7 +21,7 @@ type GroupOffsets = ByPartition<number | undefined>;
 
 interface GroupRequests {
   /** @throws {ItemsFailedError} `GROUP_ID_NOT_FOUND` if a group does not exist or is of the other kind. */
-  describe(admin: Admin, groupIds: readonly string[]): Promise<unknown>;
+  describe(admin: Admin, groupIds: readonly string[]): Promise<Record<string, unknown>>;
   /** Returns the offsets by group ID. Those of an unknown group are empty. */
   listOffsets(admin: Admin, groupIds: readonly string[]): Promise<Record<string, GroupOffsets>>;
   alterOffsets(admin: Admin, groupId: string, offsets: ByPartition<number>): Promise<unknown>;

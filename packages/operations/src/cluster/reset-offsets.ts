@@ -4,13 +4,14 @@ import {
   KafkaError,
   nestPartitions,
   partitionName,
+  settle,
   type Admin,
   type OffsetSpec,
 } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
 import type { OffsetChange } from '../views/groups.ts';
 import { offsetAfter, type ResetTarget } from './core/reset-offset.ts';
-import { groupRequests, readGroupKind, type GroupKind } from './group-kinds.ts';
+import { groupRequests, type GroupKind } from './group-kinds.ts';
 import { dateOf } from './offsets.ts';
 
 export interface ResetRequest {
@@ -40,7 +41,7 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
     admin,
     groupIds.filter((groupId) => partitionsOf(groupId).length === 0),
   );
-  if (request.kind === 'consumer') await rejectShareGroups(admin, groupIds.filter(hasNoOffsets));
+  await rejectOtherKind(admin, request.kind, groupIds.filter(hasNoOffsets));
   const all = groupIds.flatMap(partitionsOf);
   const list = (spec: OffsetSpec) =>
     admin.listOffsets(
@@ -64,12 +65,13 @@ export async function planOffsetReset(admin: Admin, request: ResetRequest): Prom
   return new Map(groupIds.map((groupId) => [groupId, partitionsOf(groupId).map((one) => plan(groupId, one))]));
 }
 
-/** Listing committed offsets reports no error for a share group either, but the commit would fail. */
-async function rejectShareGroups(admin: Admin, groupIds: readonly string[]): Promise<void> {
-  for (const groupId of groupIds) {
-    if ((await readGroupKind(admin, groupId)) !== 'share') continue;
-    throw new KafkaError('GROUP_ID_NOT_FOUND', `Cannot reset the committed offsets of ${groupId}: it is a share group`);
-  }
+/** A group of the other kind has no offsets to list, like a new one, but its reset would fail. */
+async function rejectOtherKind(admin: Admin, kind: GroupKind, groupIds: readonly string[]): Promise<void> {
+  const other = kind === 'share' ? 'consumer' : 'share';
+  const { results } = await settle(groupRequests[other].describe(admin, groupIds));
+  const [groupId] = Object.keys(results);
+  if (groupId === undefined) return;
+  throw new KafkaError('GROUP_ID_NOT_FOUND', `Cannot reset ${groupId} as a ${kind} group: it is a ${other} group`);
 }
 
 /** @throws {KafkaError} `NON_EMPTY_GROUP` if the group has members. */
