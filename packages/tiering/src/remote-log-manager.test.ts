@@ -58,6 +58,37 @@ test.for([1, 2])('an interrupted download does not resume after broker %i has be
   expect(tier.markers.partialDownload).toBe(false);
 });
 
+test('an elected replica that lacks backed-up records leaves the leadership to another in-sync replica', async () => {
+  const cluster = await start({ replicas: [1, 2] });
+  await cluster.put('a=1');
+  const markCorrupt = vi.spyOn(cluster.log(2).losses, 'markCorrupt');
+  const election = { type: 'partitionChange', topicId, partitionId: 0, leader: 2 } as const;
+  cluster.nodes.controller.commit({ ...backup, endOffsets: [5] }, election);
+  await expect.poll(() => markCorrupt).toHaveBeenCalled();
+  expect(cluster.replica(2).role).not.toBe('leader');
+});
+
+test('after remote.log.copy.disable, the records in tails are still sealed and uploaded', async () => {
+  const topic = { 'internal.segment.bytes': 1000, 'remote.log.copy.disable': true };
+  const cluster = await start({ replicas: [1], topic });
+  await cluster.put('a=1');
+  cluster.nodes.controller.commit({ ...backup, endOffsets: [1] });
+  await cluster.uploadedTo(1);
+  expect(await cluster.remoteRecords()).toBe('a=1');
+});
+
+test("the leader's waiting fetches learn that the total retention has moved the log start", async () => {
+  const cluster = await start({ replicas: [1] });
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  const replica = cluster.replica(1);
+  const starts: number[] = [];
+  vi.spyOn(replica, 'onLogStartMoved').mockImplementation(() => void starts.push(replica.logStartOffset));
+  cluster.configure({ 'retention.bytes': 1 });
+  await cluster.runRetention(1);
+  expect(starts).toContain(2);
+});
+
 test('a restored cluster applies no total retention until it is promoted', async () => {
   const cluster = await start({ replicas: [1] });
   await cluster.put('a=1 b=1 c=1');

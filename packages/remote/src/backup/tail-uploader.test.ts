@@ -127,6 +127,20 @@ test.for(['succeeds', 'fails'])('the cleaner leaves the records of a round until
   expect(log.cleanPoint).toBe(3);
 });
 
+test('a segment that is uploaded during a round is deleted from the disk when the round ends', async () => {
+  const config = { remoteStorageEnable: true, segmentBytes: 100, localRetentionBytes: 0 };
+  const { logs, log, hooks, commit, runRound } = await setUp(config);
+  for (const value of ['a', 'b']) await commit(value);
+  const starts: number[] = [];
+  hooks.afterStep = async (step) => {
+    if (step !== RoundStep.RECORDS) return;
+    log.tier.setRemote({ manifest: 'm', startOffset: 0, endOffset: 1, lastEpoch: 0, sizeInBytes: 1, incarnation: 0 });
+    await logs.store.runRetention();
+    starts.push(log.localLogStartOffset);
+  };
+  expect([(await runRound()).values, starts, log.localLogStartOffset]).toEqual(['a b', [0], 1]);
+});
+
 test('a checkpoint does not refer to a tail whose upload has failed', async () => {
   const { bucket, commit, runRound } = await setUp();
   await commit('a');
