@@ -1,8 +1,9 @@
 /** Tests what tiering sets on a log through `LogTier`. `log-tier.backup.test.ts` tests that the log obeys. */
 import { Broker } from '@tidelog/broker';
 import { until, VirtualBroker } from '@tidelog/broker/testing';
-import { must, transactionTopic, zeroUuid } from '@tidelog/base';
+import { Chunks, must, transactionTopic, zeroUuid } from '@tidelog/base';
 import { RemoteOwnerState } from '@tidelog/metadata';
+import { buildBatch, readBatchHeader } from '@tidelog/protocol';
 import { Manifests, MemoryBucket } from '@tidelog/remote';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addTiering } from './remote-log-manager.ts';
@@ -30,11 +31,13 @@ async function start(options: TieredClusterOptions): Promise<TieredCluster> {
 
 test('a batch with the sequence of an inherited record is not a duplicate', async () => {
   const cluster = await start({ replicas: [1] });
-  await cluster.put('a=1', { ...producer, baseSequence: 0 });
+  const batch = buildBatch({ records: [{ key: null, value: null, timestamp: 1 }], ...producer, baseSequence: 0 });
+  const header = must(readBatchHeader(Chunks.of(batch)));
+  await cluster.append(batch);
+  expect(cluster.log(1).isDuplicate(header)).toBe(true);
   cluster.nodes.controller.commit({ ...backup, inheritedOffsets: [1] });
   await cluster.change({ leader: 1 });
-  await cluster.put('b=1', { ...producer, baseSequence: 0 });
-  expect(await cluster.localRecords(1)).toBe('a=1 b=1');
+  expect(cluster.log(1).isDuplicate(header)).toBe(false);
 });
 
 test("each replica follows the backup's end offset without another assignment", async () => {
@@ -87,6 +90,22 @@ test("the leader's waiting fetches learn that the total retention has moved the 
   cluster.configure({ 'retention.bytes': 1 });
   await cluster.runRetention(1);
   expect(starts).toContain(2);
+});
+
+test('an elected replica applies the committed log start before it leads, although its high watermark lags', async () => {
+  const cluster = await start({ replicas: [1, 2] });
+  const log = cluster.log(2);
+  const lag = vi.spyOn(log, 'updateHighWatermark').mockImplementation(vi.fn());
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  const { nodes, pointer } = cluster;
+  await nodes.stopBroker(1);
+  nodes.controller.commit({ type: 'remotePointer', topicId, partitionId: 0, ...pointer, startOffset: 2 });
+  await until(() => log.tier.remote?.startOffset === 2, 'the pointer');
+  lag.mockRestore();
+  expect([log.highWatermark, log.logStartOffset]).toEqual([0, 0]);
+  await cluster.change({ leader: 2 });
+  expect([log.highWatermark, log.logStartOffset]).toEqual([2, 2]);
 });
 
 test('a restored cluster applies no total retention until it is promoted', async () => {

@@ -1,7 +1,10 @@
 import { testSettings } from '@tidelog/config/testing';
 import { ShareCoordinator } from '@tidelog/coordinator';
-import { noMetrics, shareStateTopic, silentLogger } from '@tidelog/base';
+import { noMetrics, shareStateTopic, silentLogger, zeroUuid } from '@tidelog/base';
+import { remoteStorageFeature } from '@tidelog/metadata';
+import { Manifests, MemoryBucket } from '@tidelog/remote';
 import { expect, test } from 'vitest';
+import { Broker } from '../broker.ts';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
 
 test.each([
@@ -43,4 +46,30 @@ test.each([
   backedUpOffset = Infinity;
   await virtual.settle(2000);
   expect(standalone.store.get(shareStateTopic, 0)).toMatchObject({ logStartOffset, logEndOffset: 2 });
+});
+
+test.for([
+  { state: 'owner', backupEnd: 1, logStartOffset: 0 },
+  { state: 'checking', backupEnd: 1, logStartOffset: 0 },
+  { state: 'owner', backupEnd: 2, logStartOffset: 1 },
+  { state: 'readOnly', backupEnd: 1, logStartOffset: 1 },
+])('a pruning waits for the backup only while checkpoints are expected: %o', async ({ state, backupEnd, ...one }) => {
+  const bucket = new MemoryBucket();
+  const ownership = { generation: 1, status: { state } as never };
+  const remote = { bucket, manifests: new Manifests(bucket), ownership };
+  const settings = testSettings({ 'node.id': 1, 'share.coordinator.state.topic.prune.interval.ms': 1000 });
+  const virtual = await VirtualBroker.start(undefined, (options) => new Broker({ ...options, remote, settings }));
+  const replica = await virtual.createTopic(shareStateTopic);
+  const origin = { originKey: '', originTopicId: zeroUuid, originEpoch: 0, inheritedOffsets: [], restoredOffsets: [] };
+  const offsets = { startOffsets: [0], endOffsets: [backupEnd], lastEpochs: [0], discardedOffsets: [] };
+  virtual.standalone.commit(
+    { type: 'featureLevel', name: remoteStorageFeature, featureLevel: 1 },
+    { type: 'config', resourceType: 2, resourceName: shareStateTopic, name: 'remote.storage.enable', value: 'true' },
+    { type: 'remoteTopic', topicId: replica.topicId, ...origin, ...offsets },
+  );
+  const key = { groupId: 'g', topicId: (await virtual.createTopic('t')).topicId, partition: 0 };
+  await virtual.broker.shareState.coordinator.call({ operation: 'initialize', key, stateEpoch: 1, startOffset: 0 });
+  await virtual.settle(1000);
+  expect(replica.logEndOffset).toBe(2);
+  expect(replica.logStartOffset).toBe(one.logStartOffset);
 });

@@ -129,6 +129,16 @@ test('a missing object is a logged storage error for its offsets only', async ()
   expect(response.topics[0]?.partitions[0]?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
 });
 
+test('the tier learns of an object that a fetch cannot read, so that it can repair it', async () => {
+  const { broker, bucket, segments } = await startTiered();
+  const onReadFailed = vi.fn();
+  broker.replicas.setRemoteTier({ onReadFailed, close: vi.fn() } as never);
+  const { key } = must(segments[1]);
+  bucket.objects.delete(key);
+  await fetch(broker, { ...waiting, offset: 2 });
+  expect(onReadFailed).toHaveBeenCalledWith(expect.objectContaining({ key }));
+});
+
 test.each(['unavailable', 'denied', 'noBucket'] as const)(
   'a bucket that is %s returns no records and no error',
   async (kind) => {

@@ -229,6 +229,18 @@ describe('a tiered follower', () => {
     expect((await apply({ errorCode }, { tier: tier as RemoteTier })).startsWith('repairing')).toBe(row.restarts);
   });
 
+  test('cancels its restart at the remote end once it no longer follows that leader', async () => {
+    const { followed, log, apply } = await setUp({ config: { remoteStorageEnable: true } });
+    log.tier.setRemote({ ...initialRemotePointer, manifest: 'm', endOffset: 5 });
+    const restartAtRemoteEnd = vi.fn<RemoteTier['restartAtRemoteEnd']>(() => Promise.resolve(true));
+    const tier: Partial<RemoteTier> = { restartAtRemoteEnd };
+    await apply({ errorCode: OFFSET_MOVED_TO_TIERED_STORAGE }, { tier: tier as RemoteTier });
+    const [, , isCanceled] = must(restartAtRemoteEnd.mock.lastCall);
+    expect(isCanceled()).toBe(false);
+    followed.removed = true;
+    expect(isCanceled()).toBe(true);
+  });
+
   test.each([
     { count: 3, isTransactional: false, endOffset: 4, expected: 'appended' },
     { count: 4, isTransactional: false, endOffset: 4, expected: 'refetching' },

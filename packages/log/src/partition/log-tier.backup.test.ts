@@ -1,6 +1,6 @@
 /** Tests that the log obeys what @tidelog/remote and @tidelog/tiering set through `LogTier`, and what it reports. */
 import { Chunks, must } from '@tidelog/base';
-import { buildBatch, readBatchHeader } from '@tidelog/protocol';
+import { buildBatch, buildEndTxnMarker, readBatchHeader } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { LogConfig } from '../core/log-config.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
@@ -112,6 +112,22 @@ test('only stable records are offered for upload', async () => {
   log.updateHighWatermark(8);
   expect(Array.from(log.tier.sealedSegments(4), ({ nextOffset }) => nextOffset)).toEqual([5, 6]);
   expect([log.tier.segmentsBetween(4, 6).length, log.tier.segmentsBetween(4, 7).length]).toEqual([2, 0]);
+});
+
+test('the transactions of downloaded batches are forgotten before the high watermark advances', async () => {
+  const { fixture, log } = await open({ remoteStorageEnable: true }, { transactionVerification: false });
+  await fixture.put(log, ['x'], { ...producer, baseSequence: 6, isTransactional: true });
+  const marker = buildEndTxnMarker({ ...producer, coordinatorEpoch: 0, committed: true, timestamp: 1 });
+  fixture.append(log, Chunks.of(marker), { origin: 'coordinator' });
+  await fixture.write();
+  expect(log.producers.unstable).toHaveLength(1);
+  log.tier.onDownloaded();
+  expect([log.producers.unstable, log.highWatermark]).toEqual([[], 6]);
+});
+
+test('the total retention waits for the unread records', async () => {
+  const { log } = await open({ remoteStorageEnable: true, retentionBytes: 0 });
+  expect(log.tier.planTotalRetention([], { readUpTo: 2, maxBytes: Infinity }).startOffset).toBe(2);
 });
 
 test.for(['lostEnd', 'partialDownload'] as const)('the marker %s lasts until the download ends', async (marker) => {
