@@ -26,7 +26,7 @@ test('AddJobs counts toward producer_byte_rate and queued.max.request.bytes', as
 test("a worker's jobs count toward consumer_byte_rate and the budget of responses", async () => {
   const { request } = await startWithQuota('consumer_byte_rate');
   await request(AddJobs, { queue, requestId: 1, records });
-  const reserveResponse = vi.fn<(bytes: number) => void>();
+  const reserveResponse = vi.fn((bytes: number) => bytes);
   const worker = { queue, workerId: 'first', lockMs, maxJobs: 1, nextToken: 0, held: [], outcomes: [] };
   await request(FetchJobs, worker, { reserveResponse });
   expect(Math.max(...reserveResponse.mock.calls.flat())).toBeGreaterThan(10_000);

@@ -1,6 +1,7 @@
 /** Tests what a broker reports to the backup through `TailSource`. @tidelog/remote tests the other side. */
 import { must } from '@tidelog/base';
 import { VirtualBroker } from '@tidelog/broker/testing';
+import { addHole } from '@tidelog/log/testing';
 import { Manifests, MemoryBucket, type TailSource } from '@tidelog/remote';
 import { expect, test, vi } from 'vitest';
 import { NodeBroker } from '../node-broker.ts';
@@ -30,7 +31,7 @@ test('only committed records are backed up, and a new leader does not claim to k
 test.for<[string, (fixture: Awaited<ReturnType<typeof setUp>>) => unknown]>([
   ['another broker leads', ({ virtual, replica }) => virtual.elect(replica, 2, [1, 2])],
   ['the broker may not serve', ({ replica }) => vi.spyOn(replica.core, 'mayServe').mockReturnValue(false)],
-  ['its log has a hole', ({ replica }) => replica.log?.losses.addHole({ from: 0, to: 1 })],
+  ['its log has a hole', ({ replica }) => addHole(must(replica.log), { from: 0, to: 1 })],
   [
     'the bucket lacks the newest checkpoint',
     ({ broker }) => vi.spyOn(must(broker.tiering).audit, 'lacksCheckpoint', 'get').mockReturnValue(true),

@@ -184,7 +184,7 @@ test.each(withLists.map((access) => [access.api.name, access.version, access] as
     for (const principal of ['User:alice', admin.principal]) {
       const first = await outcomeOf(principal, orders);
       const second = await outcomeOf(principal, audit);
-      const expected = { isListed: second.isListed, rejections: first.rejections.union(second.rejections) };
+      const expected = { isListed: second.isListed, rejections: new Set([...first.rejections, ...second.rejections]) };
       expect(await outcomeOf(principal, orders, audit)).toEqual(expected);
     }
   },
