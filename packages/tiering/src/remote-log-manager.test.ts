@@ -92,7 +92,7 @@ test("the leader's waiting fetches learn that the total retention has moved the 
   expect(starts).toContain(2);
 });
 
-test('an elected replica applies the committed log start before it leads, although its high watermark lags', async () => {
+test('an elected replica applies the committed log start, although its high watermark lags', async () => {
   const cluster = await start({ replicas: [1, 2] });
   const log = cluster.log(2);
   const lag = vi.spyOn(log, 'updateHighWatermark').mockImplementation(vi.fn());
