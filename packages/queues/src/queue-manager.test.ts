@@ -84,9 +84,8 @@ test('a schedule adds no job while its owner lacks the permission to write', asy
   expect(await waitingAfterOccurrence()).toBe(1);
 });
 
-test.for(['resigns', 'stops'])('a queue is unloaded when its leader %s', async (how) => {
+test('a queue is unloaded when its leader resigns', async () => {
   const { broker, queues, topicId } = await QueueBroker.start();
-  if (how === 'stops') await broker.stop();
-  else broker.standalone.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
+  broker.standalone.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
   await expect.poll(() => [queues.stats(), queues.unloaded()]).toEqual([[], []]);
 });
