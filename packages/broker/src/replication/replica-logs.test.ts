@@ -423,6 +423,19 @@ test('the only replica does not reuse the offsets of its lost segments', async (
   expect(openLog(logs, { replicas: [1], isr: [1], leader: 1, directories: [first] })?.logEndOffset).toBe(1);
 });
 
+test.each([
+  { replicas: [1, 2], remembered: 1 },
+  { replicas: [2], remembered: 0 },
+])('a lost log is remembered only while its replica is assigned: $replicas', async ({ replicas, remembered }) => {
+  await appendAndClose();
+  rmSync(`${root}/a/events-0`, { recursive: true });
+  const logs = await open();
+  const controller = new TestController();
+  controller.createTopic({ name: 'events', topicId, replicas: [replicas] });
+  logs.findLostLogs(controller.image);
+  expect(store?.logDirs.lostLogs()).toHaveLength(remembered);
+});
+
 test('a lost log that still has its segments is kept as a stray', async () => {
   await appendAndClose();
   rmSync(`${root}/a/events-0/partition.metadata`);

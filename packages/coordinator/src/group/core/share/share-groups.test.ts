@@ -305,3 +305,12 @@ test('the state limits apply to share groups, their members and their partitions
   group.heartbeat('a');
   expect(group.begin({ kind: 'initialize' }).error).toBe(ErrorCode.GROUP_MAX_SIZE_REACHED);
 });
+
+test('a member that the new assignment omits loses its partitions', () => {
+  const group = new TestGroup();
+  group.start('a');
+  group.harness.wait(5000);
+  expect(group.heartbeat('a', 0)?.assignment?.topicPartitions).toHaveLength(1);
+  group.harness.wait(5000);
+  expect(group.heartbeat('a', undefined, ['missing'])?.assignment?.topicPartitions).toEqual([]);
+});
