@@ -89,3 +89,12 @@ test('a queue is unloaded when its leader resigns', async () => {
   broker.standalone.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
   await expect.poll(() => [queues.stats(), queues.unloaded()]).toEqual([[], []]);
 });
+
+test('a queue reserves the disk space that finishing its jobs takes', async () => {
+  const leader = await QueueBroker.start();
+  const reserved = (): number => leader.replica.log?.reservedBytes ?? 0;
+  const before = reserved();
+  await leader.add(1, ['a', 'b']);
+  await leader.broker.time.advance(2000);
+  expect(reserved()).toBeGreaterThan(before);
+});

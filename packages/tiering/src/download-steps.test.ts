@@ -5,7 +5,7 @@ import { emptyMetadataImage, initialRemotePointer, type MetadataImage } from '@t
 import { buildBatch } from '@tidelog/protocol';
 import { Manifests, MemoryBucket, type EntryTransaction, type TailPiece } from '@tidelog/remote';
 import { BackupFixture } from '@tidelog/remote/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { DownloadCore } from './core/download-core.ts';
 import { appendTails, finishDownload, type Attempt, type LeaderDownloadsDeps } from './download-steps.ts';
 import { RestoredLog } from './restored-log.ts';
@@ -109,3 +109,11 @@ test("a download's marker is removed only once the log durably reaches the end o
     if (!tier.markers.lostEnd || !isInterrupted) expect([tier.markers.lostEnd, logEndOffset]).toEqual([false, 10]);
     return isInterrupted;
   }));
+
+test('a finished download confirms the end of its log, which may follow an offset gap', async () => {
+  const { fixture, log, append, finish } = await lostEnd();
+  const confirmEnd = vi.spyOn(log, 'confirmEnd');
+  await append(piece(0, 10));
+  await fixture.world.run(finish());
+  expect(confirmEnd).toHaveBeenCalled();
+});

@@ -33,3 +33,20 @@ test.each([
   await until(() => append.mock.calls.length > 0, 'a fetch response');
   expect([follower.logEndOffset, follower.corruption !== undefined]).toEqual([1, isReplaced]);
 });
+
+test('a follower confirms the end of its log before the fetch that adds it to the ISR', async () => {
+  const cluster = await ScriptedCluster.start({ brokers: 2, settings: { 'replica.fetch.backoff.ms': 10 } });
+  onTestFinished(() => cluster.stop());
+  cluster.disconnect(2, 1);
+  cluster.controller.createTopic({ name: 'events', topicId, replicas: [[1, 2]] });
+  cluster.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, isr: [1] });
+  await until(() => cluster.isSettled, 'the logs to open');
+  const logOn = (id: number) => must(cluster.broker(id).replicas.get('events', 0)?.log);
+  logOn(1).append(batchOf(['a'], inEpoch0), replicated);
+  await logOn(1).flush();
+  const confirmedEnds: number[] = [];
+  vi.spyOn(logOn(2), 'confirmEnd').mockImplementation(() => void confirmedEnds.push(logOn(2).logEndOffset));
+  cluster.reconnect(2, 1);
+  await until(() => cluster.controller.image.topics.partition(topicId, 0)?.isr.length === 2, 'the follower to join');
+  expect(confirmedEnds).toContain(1);
+});
