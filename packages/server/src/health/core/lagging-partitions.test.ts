@@ -2,13 +2,15 @@ import { expect, test } from 'vitest';
 import { laggingPartitions } from './lagging-partitions.ts';
 import { UnchangedSince } from './unchanged-since.ts';
 
+const member = { memberId: 'm', clientId: 'c', clientHost: 'h', isAwaited: false, partitions: new Map() };
+
 test.each([
   ['advances through old records', true, { offset: 50, lagMs: 90_000 }],
   ['keeps up with new records', false, { offset: 50, lagMs: 2000 }],
   ['does not advance', false, { offset: 0, lagMs: 90_000 }],
 ])('a consumer with a waiting partition that %s in another one is slow: %s', (_, isMemberSlow, other) => {
   const unchanged = new UnchangedSince();
-  const waiting = { groupId: 'g', topic: 't', partition: 0, offset: 0, lag: 9, lagMs: 90_000, member: undefined };
+  const waiting = { groupId: 'g', topic: 't', partition: 0, offset: 0, lag: 9, lagMs: 90_000, member };
   const observe = (now: number, change: object) => {
     unchanged.nextRound();
     const partitions = [waiting, { ...waiting, partition: 1, ...change }];
@@ -24,7 +26,6 @@ test.each([
   ['does not lag if the group never commits its topic', 'other', 105, []],
 ])('a partition without a committed offset %s', (_, committedTopic, lastEnd, expected) => {
   const unchanged = new UnchangedSince();
-  const member = { memberId: 'm', clientId: 'c', clientHost: 'h', isAwaited: false, partitions: new Map() };
   const partitions = [{ groupId: 'g', topic: committedTopic, partition: 0, offset: 7, lag: 0, lagMs: 0, member }];
   const rounds = [100, lastEnd, lastEnd].map((end, round) => {
     unchanged.nextRound();
@@ -71,4 +72,24 @@ test('a slow consumer that stops is stalled after health.stall.ms', () => {
 test('a partition is stalled if its consumer keeps up with the others', () => {
   const current = (second: number) => ({ offset: second, lag: 5, lagMs: 5000 });
   expect(stalledSeconds((second) => [waitingAt(second), current(second)])[0]).toBe(30);
+});
+
+test.each([
+  ['one reset', false, [[60], [], []]],
+  ['a reset of all partitions', false, [[60], [60], [60]]],
+  ['a reset and its correction', false, [[60, 75], [], []]],
+  ['resets of one partition after another', false, [[60], [70], [80]]],
+  ['occasional resets', false, [[10, 50, 90], [], []]],
+  ['the commits of a consumer that assigns its own partitions', true, [[40, 60, 80], [], []]],
+])('a group without members is slow after %s: %s', (_, isSlow, commitSeconds) => {
+  const unchanged = new UnchangedSince();
+  const rounds = Array.from({ length: 25 }, (_, round) => {
+    unchanged.nextRound();
+    const partitions = commitSeconds.map((seconds, partition) => {
+      const offset = seconds.filter((second) => second <= 5 * round).length;
+      return { groupId: 'g', topic: 't', partition, offset, lag: 500, lagMs: 86_400_000, member: undefined };
+    });
+    return laggingPartitions({ groupId: 'g', partitions, uncommitted: [] }, 30_000, unchanged, round * 5000);
+  });
+  expect(rounds.flat().some(({ isMemberSlow }) => isMemberSlow)).toBe(isSlow);
 });

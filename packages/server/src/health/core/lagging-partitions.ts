@@ -9,6 +9,9 @@ import type { UnchangedSince } from './unchanged-since.ts';
 
 type Lagging = Omit<GroupReport['lagging'][number], 'member'> & Pick<GroupLag['partitions'][number], 'member'>;
 
+/** The number of successive commits to one partition that shows a consumer rather than an operator's resets. */
+const minCommitsOfConsumer = 3;
+
 /**
  * Returns the stalled partitions first, then those of slow members.
  *
@@ -39,6 +42,7 @@ export function laggingPartitions(
     if (stalledMs >= stallMs && busyMembers.has(member?.memberId)) slowMembers.add(member?.memberId);
     return [{ partition, offset, lag, stalledMs, member }];
   });
+  if (!hasStandaloneConsumer({ groupId, partitions }, stallMs, unchanged, now)) slowMembers.delete(undefined);
   const rank = ({ lag, isMemberSlow, stalledMs }: Lagging): number => {
     if (lag <= 1) return -1;
     return isMemberSlow ? stallMs : stalledMs;
@@ -69,4 +73,26 @@ function busyMembersOf(
     if (idleMs < stallMs) busy.add(memberId);
   }
   return busy;
+}
+
+/**
+ * Returns true if a consumer that assigns its own partitions is committing. Its commits are the same requests as an
+ * offset reset, so it counts only once it has advanced a partition repeatedly, and then until it pauses for `stallMs`.
+ */
+function hasStandaloneConsumer(
+  { groupId, partitions }: Pick<GroupLag, 'groupId' | 'partitions'>,
+  stallMs: Millis,
+  unchanged: UnchangedSince,
+  now: Millis,
+): boolean {
+  const unassigned = partitions.filter(({ member }) => member === undefined);
+  if (unassigned.length === 0) return false;
+  const offsets = unassigned.map(({ topic, partition, offset }) => {
+    const key = `${topic}-${partition} ${groupId}`;
+    return { key, hasHappened: offset > (unchanged.previous(`committed ${key}`, offset) ?? Infinity) };
+  });
+  const hasHappened = offsets.some((one) => one.hasHappened);
+  if (unchanged.sinceLast(`advanced ${groupId}`, { hasHappened }, now) >= stallMs) return false;
+  const commits = offsets.map((one) => unchanged.count(`commits ${one.key}`, one));
+  return commits.some((count) => count >= minCommitsOfConsumer);
 }

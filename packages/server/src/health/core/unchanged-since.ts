@@ -38,6 +38,13 @@ export class UnchangedSince {
     return now - seen.since;
   }
 
+  /** Returns in how many of the consecutive rounds that observed the key something happened. */
+  count(key: string, { hasHappened }: { readonly hasHappened: boolean }): number {
+    const value = Number(this.#previous.get(key)?.value ?? 0) + Number(hasHappened);
+    this.#current.set(key, { value, since: 0 });
+    return value;
+  }
+
   /** Returns the value from the first of the consecutive rounds that observed the key. */
   first(key: string, value: number): number {
     const seen = this.#previous.get(key) ?? { value, since: 0 };
