@@ -64,7 +64,7 @@ const translations = [
   ['kafka-consumer-perf-test --topic t --messages 9', 'debug perf consume --topic t --num-records 9'],
   ['kafka-producer-perf-test --topic t --num-records 9', 'debug perf produce --topic t --num-records 9'],
   ['kafka-e2e-latency --topic t --num-records 9', 'debug perf latency --topic t --num-records 9'],
-  ['kafka-delete-records --offset-json-file f', 'topics delete-records --offset-json-file f'],
+  ['kafka-delete-records --offset-json-file f', 'topics delete-records --offset-json-file f --yes'],
   ['kafka-dump-log --files f', 'debug dump-log --files f'],
   ['kafka-features --bootstrap-server a:1 describe', 'cluster features describe --bootstrap-server a:1'],
   ['kafka-get-offsets --broker-list a:1 --topic t', 'topics offsets --bootstrap-server a:1 --topic t'],

@@ -35,6 +35,11 @@ function words(...names: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(names.map((subcommand) => [subcommand, subcommand]));
 }
 
+/** Adds `--yes` to the invocations with this option, because Kafka's tools never prompt. */
+function withoutPrompt(action: string): (args: readonly string[]) => readonly string[] {
+  return (args) => (args.includes(action) ? [...args, '--yes'] : args);
+}
+
 /** Deprecated option names that existing scripts still use. */
 const olderNames: Readonly<Record<string, string>> = {
   '--broker-list': '--bootstrap-server',
@@ -77,8 +82,7 @@ const tools: Readonly<Record<string, Tool>> = {
     command: 'configs',
     subcommands: options('describe', 'alter'),
     redirect: clientConfigArguments,
-    // Kafka's tool never prompts.
-    options: (args) => (args.includes('--alter') ? [...args, '--yes'] : args),
+    options: withoutPrompt('--alter'),
   },
   'kafka-consumer-groups': {
     command: 'groups',
@@ -93,7 +97,7 @@ const tools: Readonly<Record<string, Tool>> = {
     command: 'security tokens',
     subcommands: { '--create': 'create', '--describe': 'list', '--renew': 'renew', '--expire': 'expire' },
   },
-  'kafka-delete-records': { command: 'topics delete-records' },
+  'kafka-delete-records': { command: 'topics delete-records', options: (args) => [...args, '--yes'] },
   'kafka-dump-log': { command: 'debug dump-log' },
   'kafka-e2e-latency': { command: 'debug perf latency', options: latencyArguments },
   'kafka-features': { command: 'cluster features', subcommands: words('describe', 'upgrade', 'downgrade', 'disable') },
@@ -136,7 +140,11 @@ const tools: Readonly<Record<string, Tool>> = {
     },
     options: (args) => args.map((one) => (one === '--transactionalId' ? '--transactional-id' : one)),
   },
-  'kafka-topics': { command: 'topics', subcommands: options('create', 'list', 'describe', 'alter', 'delete') },
+  'kafka-topics': {
+    command: 'topics',
+    subcommands: options('create', 'list', 'describe', 'alter', 'delete'),
+    options: withoutPrompt('--delete'),
+  },
 };
 
 export const kafkaToolNames: readonly string[] = Object.keys(tools);

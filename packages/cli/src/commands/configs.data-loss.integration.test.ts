@@ -126,3 +126,43 @@ test.each([
   expect((await queue.describe())?.retention.completed).toEqual(expected.bounds);
   await expect.poll(completed, patiently).toBe(expected.completed);
 });
+
+const deletions = {
+  'topics delete': { line: (name: string) => `topics delete ${name}`, subject: '1 topic' },
+  'topics delete-records': {
+    line: (name: string) => `topics delete-records ${name} --before end`,
+    subject: 'all records of',
+  },
+  'queues purge': { line: (name: string) => `queues purge ${name} --state waiting`, subject: 'all waiting jobs' },
+  'queues delete': { line: (name: string) => `queues delete ${name}`, subject: 'queue' },
+};
+
+test.each(Object.entries(deletions))(
+  '%s prompts only on a terminal and without --yes',
+  async (command, { line, subject }) => {
+    const isQueue = command.startsWith('queues');
+    const create = async (suffix: string): Promise<string> => {
+      const name = `${command.replace(' ', '-')}-${suffix}`;
+      await (isQueue ? kafka.queue(name).add('a') : fill(name));
+      await expect
+        .poll(() => kafka.cluster.request(routeTo.broker(1), Metadata, { topics: null }), patiently)
+        .toMatchObject({ topics: expect.arrayContaining([expect.objectContaining({ name })]) });
+      return name;
+    };
+    const done = /^(Deleted|Removed 1 |.* now starts at offset 4)/;
+    const name = await create('prompted');
+    const declined = await run(line(name), 'n\n');
+    expect(declined).toContain(`Permanently delete ${subject}`);
+    expect(declined).toContain('canceled: nothing was deleted');
+    if (isQueue) expect(await kafka.queue(name).describe()).toMatchObject({ waiting: 1 });
+    else expect(await kafka.admin.listOffsets({ [name]: 'earliest' })).toEqual({ [name]: { 0: 0 } });
+    expect((await run(line(name), 'y\n')).split('[y/N] \n')[1]).toMatch(done);
+    expect(await run(`${line(await create('forced'))} --yes`, 'n\n')).toMatch(done);
+    expect(await run(line(await create('scripted')))).toMatch(done);
+  },
+);
+
+test('kafka-topics deletes without a prompt', async () => {
+  await fill('obsolete');
+  expect(await run('kafka-topics --delete --topic obsolete', 'n\n')).toBe('Deleted topic obsolete.');
+});

@@ -8,7 +8,7 @@ import { startOrdersCluster } from '../testing/orders-cluster.ts';
 let cluster: TestCluster;
 let kafka: Kafka;
 beforeAll(async () => {
-  cluster = await createCluster();
+  cluster = await createCluster({ topics: { ranges: { partitions: 1 } } });
   kafka = new Kafka(cluster.bootstrap);
 });
 afterAll(async () => {
@@ -66,4 +66,41 @@ test('consume --from -N prints the last N records of each partition', async () =
     (await run(`consume orders --exit ${options}`)).split(/\s+/).filter(Boolean).toSorted();
   expect(await values('--from -2')).toEqual(['b', 'c', 'd']);
   expect(await values('--from -1 -p 0')).toEqual(['c']);
+});
+
+test('--until stops each partition before a time or an offset, and exits', async () => {
+  await kafka.admin.createTopics({ minutes: { partitions: 3, config: { 'retention.ms': -1 } } });
+  const timeOf = (minute: number): number => Date.UTC(2020, 0, 1, 0, minute);
+  const recordAt = (minute: number, partition: number) => ({
+    partition,
+    key: 'k',
+    value: `${minute}`,
+    timestamp: timeOf(minute),
+  });
+  // The first partition has several batches after the end, the second none before it, and the third is empty.
+  const records = [...Array.from({ length: 1500 }, (_, minute) => recordAt(minute, 0)), recordAt(700, 1)];
+  await kafka.producer().send('minutes', records);
+  const minutes = async (options: string): Promise<number[]> =>
+    String(await consumed(`minutes ${options}`))
+      .split('\n')
+      .filter(Boolean)
+      .map(Number);
+  expect(await minutes('--from 2020-01-01T00:02Z --until 2020-01-01T00:05Z')).toEqual([2, 3, 4]);
+  expect(await minutes('--until 2020-01-01T00:02Z --with-key k')).toEqual([0, 1]);
+  expect(await minutes('--until 2019-01-01')).toEqual([]);
+  expect(await minutes('--until 1h')).toHaveLength(1501);
+  expect(await minutes('-p 0 --from 498 --until 501')).toEqual([498, 499, 500]);
+  expect(await minutes('-p 0 --from -2 --until 9999')).toEqual([1498, 1499]);
+});
+
+test.each([
+  ['--until 5', 'requires --partition'],
+  ['--until -5 -p 0', 'invalid --until'],
+  ['--until yesterday', 'invalid --until'],
+  ['--from 1h --until 2h', 'is not after --from'],
+  ['--from 5 --until 5 -p 0', 'is not after --from'],
+  ['--until 1h --group billing', 'cannot be used with'],
+  ['--until 1h --share-group packers', 'cannot be used with'],
+])('consume rejects %s', async (options, error) => {
+  await expect(consumed(`ranges ${options}`)).rejects.toThrow(error);
 });

@@ -1,32 +1,30 @@
 /** `tidelog consume`: prints records from topics, like kcat and Kafka's console consumers. */
-import {
-  flattenPartitions,
-  Kafka,
-  nestPartitions,
-  partitionName,
-  type Message,
-  type StartPosition,
-} from '@tidelog/client';
+import { Kafka, partitionName, type Message } from '@tidelog/client';
 import { escapeForTerminals, Scheduler, type TopicPartition } from '@tidelog/base';
-import { durationMs } from '@tidelog/base/units';
-import { likelyPartitionOf, partitionsOfTopic } from '@tidelog/operations';
+import { likelyPartitionOf } from '@tidelog/operations';
 import { Option, type Command } from 'commander';
 import { RecordDecoder, withDecodingOptions, type DecodedMessage } from '../schemas/records.ts';
 import { lookUpTopics } from '../support/admin.ts';
 import { collect, wholeNumber, withCommonOptions } from '../support/common-options.ts';
-import { parseDate } from '../support/dates.ts';
 import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
+import {
+  isOffset,
+  offsetRanges,
+  startAt,
+  takeUntil,
+  untilOption,
+  type OffsetRanges,
+  type RangeFlags,
+} from '../records/offset-ranges.ts';
 import { formatPrinter, jsonLine, visible } from '../records/record-format.ts';
 import { RecordSearch, withSearchOptions, type SearchFlags } from '../records/record-search.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
 import { milliseconds } from '../support/units.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
-export interface ConsumeFlags extends SearchFlags {
+export interface ConsumeFlags extends SearchFlags, RangeFlags {
   readonly topic: readonly string[];
-  readonly from: string;
-  readonly partition: readonly string[];
   readonly release?: boolean;
   readonly reject?: boolean;
   readonly maxMessages?: string;
@@ -34,7 +32,6 @@ export interface ConsumeFlags extends SearchFlags {
   readonly exit?: boolean;
   readonly key?: boolean;
   readonly format?: string;
-  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
 }
 
 const examples = `
@@ -43,6 +40,7 @@ Examples:
   tidelog consume orders --exit | wc -l           count the existing records
   tidelog consume orders --from -5 --exit         print the last 5 records of each partition
   tidelog consume orders --from 10m --key         start ten minutes ago and print keys
+  tidelog consume orders --from 2h --until 1h     print the records of one hour, and exit
   tidelog consume orders --from latest --json     print new records as JSON lines
   tidelog consume orders --with-key o-42 --exit   find the records with this key
   tidelog consume orders --filter 'value.n > 9'   find records by a JSON field; --contains finds text
@@ -70,12 +68,8 @@ export function addConsume(program: Command): void {
       'earliest',
     )
     .addOption(new Option('--from-beginning', 'same as --from earliest').conflicts('from'))
-    .option(
-      '-p, --partition <n>',
-      'consume only this partition (repeatable; required if --from is an offset)',
-      collect,
-      [],
-    )
+    .addOption(untilOption().conflicts(['group', 'shareGroup']).implies({ exit: true }))
+    .option('-p, --partition <n>', 'consume only this partition (repeatable; required with an offset)', collect, [])
     .option('-g, --group <id>', 'join this consumer group and commit offsets')
     .addOption(
       new Option('--share-group <id>', 'join this share group and accept each printed record').conflicts(
@@ -141,23 +135,23 @@ export async function* findRecords(kafka: Kafka, topic: string, given: ConsumeFl
 async function openSource(kafka: Kafka, selection: Selection, flags: ConsumeFlags): Promise<RecordSource> {
   const { shareGroup, withKey, partition, from } = flags;
   if (shareGroup !== undefined) return shareSource(kafka, selection, shareGroup, flags);
-  const starts = await startOffsets(kafka, selection.topics, flags);
+  const ranges = await offsetRanges(kafka, selection.topics, flags);
   if (withKey === undefined || partition.length > 0 || from === 'latest') {
-    return consumerSource(kafka, selection, starts, flags);
+    return consumerSource(kafka, selection, ranges, flags);
   }
   const likely = selection.topics
     .flatMap((topic) => kafka.cluster.metadata.topic(topic) ?? [])
     .map(({ name, partitions }) => ({ topic: name, partition: likelyPartitionOf(withKey, partitions.length) }))
     // An offline partition must not delay the search of the others.
     .filter((one) => kafka.cluster.metadata.image.leaderOf(one.topic, one.partition) !== undefined);
-  return likelyFirstSource(kafka, { ...selection, likely }, starts, flags);
+  return likelyFirstSource(kafka, { ...selection, likely }, ranges, flags);
 }
 
 /** Reads the `likely` partitions to their ends, and then all partitions, without repeating a record. */
 function likelyFirstSource(
   kafka: Kafka,
   { likely, ...selection }: Selection & { readonly likely: readonly TopicPartition[] },
-  starts: StartOffsets,
+  { starts, ends }: OffsetRanges,
   flags: ConsumeFlags,
 ): RecordSource {
   const positions = new Map(starts);
@@ -170,7 +164,7 @@ function likelyFirstSource(
   return {
     async *batches() {
       for (const [part, options] of passes) {
-        current = consumerSource(kafka, part, new Map(positions), options);
+        current = consumerSource(kafka, part, { starts: new Map(positions), ends }, options);
         for await (const batch of current.batches()) {
           const last = batch.messages.at(-1);
           if (last !== undefined) positions.set(partitionName(last), last.offset + 1);
@@ -185,9 +179,6 @@ function likelyFirstSource(
     },
   };
 }
-
-/** The first offset to read by partition name. The other partitions start at --from. */
-type StartOffsets = ReadonlyMap<string, number>;
 
 interface Selection {
   readonly topics: readonly string[];
@@ -239,7 +230,7 @@ function outcomeOf(flags: ConsumeFlags): 'accept' | 'release' | 'reject' {
 function consumerSource(
   kafka: Kafka,
   { topics, decoder, batchSize }: Selection,
-  starts: StartOffsets,
+  { starts, ends }: OffsetRanges,
   flags: ConsumeFlags,
 ): RecordSource {
   // A partition that has no start offset although --from is a number was created after the lookup.
@@ -264,7 +255,14 @@ function consumerSource(
     stopAtEnd: flags.exit,
     isolation: flags.isolationLevel,
   });
-  return { batches: () => consumer.batches({ maxMessages: batchSize }), close: () => consumer.close() };
+  return {
+    async *batches() {
+      for await (const { messages } of consumer.batches({ maxMessages: batchSize })) {
+        yield { messages: takeUntil(consumer, messages, ends) };
+      }
+    },
+    close: () => consumer.close(),
+  };
 }
 
 interface Printing {
@@ -332,38 +330,6 @@ async function printRecords(
 
 const idleNoticeMs = 3000;
 
-const isOffset = (from: string): boolean => /^-?\d+$/.test(from);
-
-/** Returns no offsets unless --from is an offset or -N. */
-async function startOffsets(
-  { admin, cluster }: Kafka,
-  topics: readonly string[],
-  { from, partition: wanted, isolationLevel }: ConsumeFlags,
-): Promise<StartOffsets> {
-  if (!isOffset(from)) return new Map();
-  const isTail = from.startsWith('-');
-  if (!isTail && wanted.length === 0) throw new Error(`--from ${from} is an offset, which requires --partition <n>`);
-  const partitions = topics
-    .flatMap((topic) => cluster.metadata.topic(topic) ?? [])
-    .flatMap(partitionsOfTopic)
-    .filter(({ partition }) => wanted.length === 0 || wanted.map(Number).includes(partition));
-  const options = { isolation: isolationLevel };
-  const read = (spec: 'earliest' | 'latest') =>
-    admin.listOffsets(
-      nestPartitions(partitions, () => spec),
-      options,
-    );
-  const [starts, ends] = await Promise.all([read('earliest'), isTail ? read('latest') : undefined]);
-  // Never seek below the log start offset. Seeking to a deleted offset would reset the position to the end of the log
-  // and skip the remaining records.
-  return new Map(
-    flattenPartitions(starts).map((one) => {
-      const base = ends?.[one.topic]?.[one.partition] ?? 0;
-      return [partitionName(one), Math.max(one.value, base + Number(from))];
-    }),
-  );
-}
-
 /**
  * Fails immediately if the cluster is unreachable or a topic or partition is unknown. Without this check, the consumer
  * would keep waiting.
@@ -387,15 +353,4 @@ function printerFor({ json, format, key }: ConsumeFlags): (message: Message) => 
   if (json === true) return (message) => `${jsonLine(message)}\n`;
   const print = formatPrinter(format ?? (key === true ? '%k\\t%s\\n' : '%s\\n'));
   return process.stdout.isTTY ? (message) => visible(print(message).toString()) : print;
-}
-
-function startAt(text: string): StartPosition {
-  if (text === 'earliest' || text === 'latest') return text;
-  if (!Number.isNaN(durationMs(text))) return { lastMs: durationMs(text) };
-  const time = new Date(parseDate(text));
-  if (!Number.isNaN(time.getTime())) return time;
-  throw new Error(
-    `invalid --from "${text}": expected earliest, latest, a timestamp such as 2026-12-24T18:00Z, an age such as ` +
-      '30s, 10m, 2h or 7d, an offset, or -N for the last N records',
-  );
 }

@@ -8,7 +8,7 @@ import type { QueueSummary } from '@tidelog/operations/views';
 import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { confirmWarnings } from '../support/confirmation.ts';
+import { confirmDeletion, confirmWarnings } from '../support/confirmation.ts';
 import { parseDate } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
@@ -131,11 +131,12 @@ function addQueueCommands(add: AddCommand): void {
     .option('-n, --max <n>', 'list at most this many schedules, up to 500', positiveNumber, 100)
     .option('--after <id>', 'continue after the previous page');
   add('unschedule emails ping', 'remove a schedule', unschedule).argument('<id>', 'schedule ID');
-  add('purge emails --state dead', 'remove all jobs in a state', purge).addOption(
-    stateOption(['waiting', 'delayed', ...finishedJobStates]).makeOptionMandatory(),
-  );
-  add('delete emails', 'delete a queue with its jobs and schedules', (queue) =>
-    queue.delete().then(() => `Deleted queue ${queue.name}.`),
+  add('purge emails --state dead', 'remove all jobs in a state', purge)
+    .addOption(stateOption(['waiting', 'delayed', ...finishedJobStates]).makeOptionMandatory())
+    .option('-y, --yes', 'do not prompt on a terminal');
+  add('delete emails', 'delete a queue with its jobs and schedules', remove).option(
+    '-y, --yes',
+    'do not prompt on a terminal',
   );
 }
 
@@ -334,7 +335,16 @@ const unschedule: Action = async (queue, _, id) => {
   throw new Error(`queue ${queue.name} has no schedule with ID ${id}`);
 };
 
-const purge: Action = async (queue, { state, json }) => {
+const remove: Action = async (queue, flags) => {
+  await confirmDeletion(`queue ${queue.name} with its jobs and schedules`, flags);
+  await queue.delete();
+  return `Deleted queue ${queue.name}.`;
+};
+
+const purge: Action = async (queue, flags) => {
+  const { state, json } = flags;
+  const count = (await queue.describe())?.[state] ?? 0;
+  await confirmDeletion(`all ${state} jobs of queue ${queue.name} (currently ${count})`, flags);
   const purged = await queue.purge({ states: [state as Exclude<JobState, 'active'>] });
   return json === true ? printJson({ purged }) : `Removed ${counted(purged, `${state} job`)}.`;
 };

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline/promises';
 export const isInteractive = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
 
 /** Prompts on the terminal. Any response except `y` or `yes` declines, and so does the end of the input. */
-export async function confirm(prompt: string): Promise<boolean> {
+async function confirm(prompt: string): Promise<boolean> {
   process.stderr.write(`${prompt} [y/N] `);
   const lines = createInterface({ input: process.stdin, terminal: false });
   try {
@@ -15,10 +15,24 @@ export async function confirm(prompt: string): Promise<boolean> {
   }
 }
 
+export interface ConfirmationFlags {
+  readonly yes?: boolean;
+}
+
+/** On a terminal and without `--yes`, prompts and throws if the user declines. `outcome` is the error's explanation. */
+export async function requireConfirmation(prompt: string, outcome: string, { yes }: ConfirmationFlags): Promise<void> {
+  if (yes === true || !isInteractive()) return;
+  if (!(await confirm(prompt))) throw new Error(`canceled: ${outcome}`);
+}
+
+/** Prompts like {@link requireConfirmation}. `subject` names the data, such as `topic orders and all its records`. */
+export function confirmDeletion(subject: string, flags: ConfirmationFlags): Promise<void> {
+  return requireConfirmation(`Permanently delete ${subject}?`, 'nothing was deleted', flags);
+}
+
 /** Prints the warnings about a change that can delete data. On a terminal, it then throws unless the user confirms. */
-export async function confirmWarnings(warnings: readonly string[], { yes }: { readonly yes?: boolean }): Promise<void> {
+export async function confirmWarnings(warnings: readonly string[], flags: ConfirmationFlags): Promise<void> {
   if (warnings.length === 0) return;
   for (const warning of warnings) console.error(`warning: ${warning}`);
-  if (yes === true || !isInteractive()) return;
-  if (!(await confirm('Apply the change?'))) throw new Error('canceled: the configuration is unchanged');
+  await requireConfirmation('Apply the change?', 'the configuration is unchanged', flags);
 }

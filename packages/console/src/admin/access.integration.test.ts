@@ -144,6 +144,15 @@ const table: readonly Route[] = [
     body: { to: 'earliest', dryRun: true },
     needs: ['READ', 'GROUP'],
   },
+  {
+    route: 'POST /groups/:group/offsets/delete',
+    url: '/groups/ordinary/offsets/delete',
+    body: { topic: 'orders' },
+    needs: ['DELETE', 'GROUP'],
+    alsoNeeds: ['READ', 'TOPIC'],
+    status: 404,
+  },
+  { route: 'GET /queues/:queue/history', url: '/queues/ordinary/history', needs: ['DESCRIBE', 'TOPIC'], status: 404 },
   { route: 'GET /queues/:queue', url: '/queues/ordinary', needs: ['DESCRIBE', 'TOPIC'], status: 404 },
   {
     route: 'GET /queues/:queue/schedules',

@@ -2,7 +2,7 @@
 import { KafkaError, type Queue, type StoredJob } from '@tidelog/client';
 import { Scheduler } from '@tidelog/base';
 import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
-import { QueueLimitsView, QueueSummary, type Shape } from '@tidelog/operations/views';
+import { QueueHistory, QueueLimitsView, QueueSummary, type Shape } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { Type, type TObject } from 'typebox';
 import {
@@ -34,7 +34,7 @@ const detailBytes = 256 * 1024;
 const scanMs = 1000;
 
 export function addQueueRoutes(app: FastifyInstance, context: AdminContext): void {
-  const { kafka, viewerOf, limited } = context;
+  const { kafka, traffic, viewerOf } = context;
   app.get(
     '/queues',
     describe({
@@ -56,6 +56,21 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
     }),
     async ({ params }) => (await readQueues(kafka, [(await existingQueue(kafka, params.queue)).name]))[0],
   );
+  app.get<OfQueue>(
+    '/queues/:queue/history',
+    describe({
+      summary: 'Get the recent throughput and failures of a queue',
+      needs: 'DESCRIBE TOPIC',
+      response: QueueHistory,
+    }),
+    async ({ params }) => traffic.queueHistory((await existingQueue(kafka, params.queue)).name),
+  );
+  addListRoutes(app, context);
+  addCreationRoutes(app, context);
+  addActionRoutes(app, context);
+}
+
+function addListRoutes(app: FastifyInstance, { kafka, limited }: AdminContext): void {
   app.get<OfQueue & { Querystring: JobQuery }>(
     '/queues/:queue/jobs',
     describe({ summary: 'List or find the jobs of a queue', needs: 'READ TOPIC', query: JobQuery, response: JobPage }),
@@ -87,8 +102,6 @@ export function addQueueRoutes(app: FastifyInstance, context: AdminContext): voi
       return await limited(reply, (signal) => queue.listSchedules({ limit, after, signal }));
     },
   );
-  addCreationRoutes(app, context);
-  addActionRoutes(app, context);
 }
 
 /** The bodies of these requests contain a job's value, so the write log omits them. */

@@ -172,7 +172,7 @@ function addReplayRoute(app: FastifyInstance, { kafka, viewerOf, limited }: Admi
   app.post<OfTopic & { Body: Replay }>(
     '/topics/:topic/replay',
     describe({
-      summary: 'Copy dead letters to this topic without their dead-letter headers. The originals remain',
+      summary: 'Copy records to this topic without their dead-letter headers. The originals remain',
       needs: 'WRITE TOPIC',
       audit: 'body',
       body: Replay,
@@ -184,11 +184,7 @@ function addReplayRoute(app: FastifyInstance, { kafka, viewerOf, limited }: Admi
       const rejection = viewerOf(request).reject({ operation: 'READ', on: 'TOPIC' }, source);
       if (rejection !== undefined) return sendProblem(reply, rejection);
       if (topic === source) {
-        throw new RequestError(
-          400,
-          'INVALID_REQUEST',
-          `Cannot replay the dead letters of ${source} into the same topic`,
-        );
+        throw new RequestError(400, 'INVALID_REQUEST', `Cannot replay the records of ${source} into the same topic`);
       }
       await fetchTopic(kafka.cluster, topic);
       const { topicId } = await fetchTopic(kafka.cluster, source);
@@ -203,8 +199,8 @@ function addReplayRoute(app: FastifyInstance, { kafka, viewerOf, limited }: Admi
         let count = 0;
         for (const [partition, positions] of Map.groupBy(records, (record) => record.partition)) {
           const offsets = positions.map(({ offset }) => offset);
-          for await (const letters of readRecordsAt(kafka, { topic: source, partition }, offsets)) {
-            const copies = letters.map((letter) => copyOf(request, letter, (name) => !isDeadLetterHeader(name)));
+          for await (const originals of readRecordsAt(kafka, { topic: source, partition }, offsets)) {
+            const copies = originals.map((one) => copyOf(request, one, (name) => !isDeadLetterHeader(name)));
             if (copies.length > 0) await producer.send(topic, copies);
             count += copies.length;
           }

@@ -1,4 +1,4 @@
-import { Kafka } from '@tidelog/client';
+import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { createNodeWorld } from '@tidelog/base';
 import { allVisible } from '@tidelog/operations';
 import { createCluster } from '@tidelog/testing';
@@ -60,5 +60,25 @@ test('the first request gets the history that was sampled while the console was 
   expect(traffic.groupHistory('slow', allVisible).lag).toEqual([1, 1, 1]);
   // The request ends the idle pause.
   await expect.poll(() => traffic.read(allVisible).times.length, { timeout: 60_000 }).toBeGreaterThan(2);
+  traffic.close();
+});
+
+test("a queue's history has its own completed jobs and failed attempts", async () => {
+  await using cluster = await createCluster();
+  await using kafka = new Kafka(cluster.bootstrap);
+  const queue = kafka.queue<string>('emails');
+  await queue.addBulk(['good', 'good', 'bad'].map((value) => ({ value })));
+  await kafka.queue('idle').add('a');
+  const send = ({ value }: { value: string }): void => {
+    if (value === 'bad') throw new UnrecoverableError('bounced');
+  };
+  await using _ = queue.work(send, { onFailed: () => undefined });
+  const traffic = new Traffic(kafka, 20);
+  const latest = (name: string) => {
+    const { completedPerMinute, failedPerMinute } = traffic.queueHistory(name);
+    return [completedPerMinute.at(-1), failedPerMinute.at(-1)];
+  };
+  await expect.poll(() => latest('emails'), { timeout: 60_000 }).toEqual([2, 1]);
+  expect(latest('idle')).toEqual([0, 0]);
   traffic.close();
 });

@@ -1,5 +1,6 @@
 /**
  * Estimates produce and consume throughput by sampling end offsets, log sizes and committed offsets every few seconds.
+ * It also samples the throughput of job queues.
  * While the console is not in use, samples are taken less often, so that the charts have a history when it is opened.
  */
 import { partitionName, type Cluster, type Kafka } from '@tidelog/client';
@@ -10,9 +11,10 @@ import {
   readGroups,
   readLogDirs,
   readOffsets,
+  readQueues,
   type Visibility,
 } from '@tidelog/operations';
-import type { GroupHistory, TrafficView } from '@tidelog/operations/views';
+import type { GroupHistory, QueueHistory, QueueStatus, TrafficView } from '@tidelog/operations/views';
 import { GroupSamples } from './core/group-samples.ts';
 
 const defaultIntervalMs = 5000;
@@ -36,6 +38,7 @@ const maxIdlePauseMs = 120_000;
 const firstSamples = 3;
 /** The number of samples returned for each topic. */
 const samplesPerTopic = 60;
+const listTimeoutMs = 5000;
 
 interface Sample {
   readonly time: number;
@@ -60,10 +63,19 @@ const noRate: Readonly<Rate> = { records: 0, bytes: 0, recordsRead: 0, bytesRead
 const smoothingSamples = 3;
 const smoothingMs = 14_000;
 
+type JobRate = Pick<QueueStatus, 'completedPerMinute' | 'failedPerMinute'>;
+
+/** The rates of the queues that ran jobs, and `unknown` for those without a status. Idle queues are omitted. */
+type JobRates = ReadonlyMap<string, JobRate | 'unknown'>;
+
+const noJobs: JobRate = { completedPerMinute: 0, failedPerMinute: 0 };
+
 interface Rates {
   readonly time: number;
   /** The rates of the topics that were produced to or consumed from. */
   readonly topics: ReadonlyMap<string, Rate>;
+  /** Undefined if the queues could not be listed. */
+  readonly queues: JobRates | undefined;
 }
 
 export class Traffic {
@@ -97,6 +109,20 @@ export class Traffic {
   groupHistory(groupId: string, viewer: Visibility): GroupHistory {
     this.#keepSampling();
     return this.#groups.historyOf(groupId, viewer);
+  }
+
+  /** Omits the samples in which the queue's status was unknown. */
+  queueHistory(name: string): QueueHistory {
+    this.#keepSampling();
+    const samples = this.#rates.flatMap(({ time, queues }) => {
+      const rate = queues === undefined ? 'unknown' : (queues.get(name) ?? noJobs);
+      return rate === 'unknown' ? [] : [{ time, ...rate }];
+    });
+    return {
+      times: samples.map(({ time }) => time),
+      completedPerMinute: samples.map(({ completedPerMinute }) => completedPerMinute),
+      failedPerMinute: samples.map(({ failedPerMinute }) => failedPerMinute),
+    };
   }
 
   read(viewer: Visibility): TrafficView {
@@ -206,8 +232,26 @@ export class Traffic {
       rate.recordsRead = records / seconds;
       rate.bytesRead = rate.recordsRead * (recordSizes.get(topic) ?? 0);
     }
-    this.#rates.push({ time: now.time, topics });
+    // The other charts do not depend on the queues.
+    const queues = await this.#jobRates().catch(() => undefined);
+    this.#rates.push({ time: now.time, topics, queues });
     this.#rates = this.#rates.slice(-maxSamples).filter(({ time }) => time >= now.time - historyMs);
+  }
+
+  async #jobRates(): Promise<JobRates> {
+    const rates = new Map<string, JobRate | 'unknown'>();
+    for (const { name, status } of await readQueues(
+      this.#kafka,
+      await this.#kafka.listQueues({ timeoutMs: listTimeoutMs }),
+    )) {
+      if (status === undefined) {
+        rates.set(name, 'unknown');
+        continue;
+      }
+      const { completedPerMinute, failedPerMinute } = status;
+      if (completedPerMinute + failedPerMinute > 0) rates.set(name, { completedPerMinute, failedPerMinute });
+    }
+    return rates;
   }
 
   /** Returns the mean record size in bytes, by topic. */

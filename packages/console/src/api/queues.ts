@@ -93,6 +93,7 @@ export const NewJob = Type.Object(
     id: Type.Optional(id),
     replace: Type.Optional(Type.Boolean({ description: 'Takes the place of an unfinished job with the ID' })),
     delayMs: Type.Optional(count()),
+    headers: Type.Optional(Type.Record(Type.String(), Type.String())),
   },
   closed,
 );

@@ -63,6 +63,8 @@ export const RecordQuery = Type.Object({
   from: Type.Optional(oneOf(['newest', 'oldest'], 'Where to start if neither offset nor time is given')),
   offset: Type.Optional(count('The offset to start from')),
   time: Type.Optional(time('The timestamp to start from')),
+  endOffset: Type.Optional(count('Omits this offset and all later ones')),
+  endTime: Type.Optional(time('Omits the first record at or after this time, and all later ones')),
   limit: Type.Integer({ minimum: 1, maximum: 500, default: 50 }),
   cursor: Type.Optional(
     Type.String({ maxLength: 500_000, description: 'The cursor of the previous page. Repeat the other parameters' }),
@@ -115,7 +117,7 @@ export type Resend = Shape<typeof Resend>;
 
 export const Replay = Type.Object(
   {
-    source: Type.String({ description: 'The dead-letter topic. Requires READ on it' }),
+    source: Type.String({ description: 'The topic to copy from. Requires READ on it' }),
     sourceId: Type.Optional(Type.String({ description: 'Rejects the request if the topic now has another ID' })),
     records: Type.Array(Type.Object({ partition: count(), offset: count() }, { additionalProperties: false }), {
       minItems: 1,

@@ -3,6 +3,7 @@ import { QueryCache, QueryClient, QueryClientProvider } from '@tanstack/preact-q
 import { render, type JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import type { SessionView } from '../api/session.ts';
+import { ignoreDoubleClicks } from './app/double-clicks.ts';
 import { Frame } from './app/frame.tsx';
 import { lazyView } from './app/lazy-view.tsx';
 import { linkTo, useRoute, type Route } from './app/route.ts';
@@ -11,10 +12,11 @@ import { SignIn } from './app/sign-in.tsx';
 import { Broker } from './brokers/broker.tsx';
 import { Brokers } from './brokers/brokers.tsx';
 import { Skeleton } from './components/loaded.tsx';
+import { ModalHost } from './components/modal-button.tsx';
 import { hasToken, problemOf } from './data/api-client.ts';
 import { queryDefaults } from './data/query-defaults.ts';
 import { takeTokenFromLink } from './data/session.ts';
-import { useResource } from './data/use-resource.ts';
+import { useResource, type Resource } from './data/use-resource.ts';
 import { Events } from './events/events.tsx';
 import { Group } from './groups/group.tsx';
 import { Groups } from './groups/groups.tsx';
@@ -55,7 +57,16 @@ function App(): JSX.Element {
     const title = sections.find(({ path }) => path === section)?.title;
     document.title = [name, title, 'Tidelog'].filter((part) => part !== undefined).join(' \u00b7 ');
   }, [section, name]);
-  const { data, problem } = useResource<SessionView>(sessionPath, { everyMs: false });
+  const session = useResource<SessionView>(sessionPath, { everyMs: false });
+  return (
+    <ModalHost view={session.problem?.status === 401 ? 'sign-in' : linkTo(route.parts)}>
+      <Screen route={route} session={session} />
+    </ModalHost>
+  );
+}
+
+function Screen({ route, session: { data, problem } }: { route: Route; session: Resource<SessionView> }): JSX.Element {
+  const [section = '', name] = route.parts;
   if (problem?.status === 401) return <SignIn problem={problem} />;
   if (data === undefined && problem === undefined)
     return (
@@ -91,6 +102,7 @@ function View({ route }: { route: Route }): JSX.Element {
 }
 
 takeTokenFromLink();
+ignoreDoubleClicks();
 window.addEventListener('hashchange', () => takeTokenFromLink() && location.reload());
 // Remove the placeholder that index.html shows while this script is loading.
 document.body.replaceChildren();

@@ -242,3 +242,17 @@ test('pages cross skipped offsets in both directions', async () => {
   expect(textsOf(await readAll({ topic: 'copy', from: 'oldest', limit: 1 }))).toEqual(['a', 'b', 'c']);
   expect(textsOf(await readAll({ topic: 'copy', limit: 1 }))).toEqual(['c', 'b', 'a']);
 });
+
+test('an end offset or an end time excludes the later records from every page', async () => {
+  await kafka.admin.createTopics({ ranged: { partitions: 1, config: { 'retention.ms': -1 } } });
+  await kafka.producer().send(
+    'ranged',
+    [0, 1, 2, 3, 4].map((n) => ({ value: `${n}`, timestamp: 1000 * n })),
+  );
+  const texts = async (range: object) => textsOf(await readAll({ topic: 'ranged', limit: 1, ...range }));
+  expect(await texts({ offset: 1, endOffset: 3 })).toEqual(['1', '2']);
+  expect(await texts({ time: 1000, endTime: 3000 })).toEqual(['1', '2']);
+  expect(await texts({ time: 3000, endTime: 9000 })).toEqual(['3', '4']);
+  expect(await texts({ offset: 3, endOffset: 1 })).toEqual([]);
+  expect(await texts({ endTime: 1500 })).toEqual(['1', '0']);
+});

@@ -20,7 +20,7 @@ export interface SearchRanges {
 }
 
 export async function searchRanges({ admin, cluster }: Kafka, request: RecordsRequest): Promise<SearchRanges> {
-  const { topic, partition: chosen, offset, time, isolation } = request;
+  const { topic, partition: chosen, offset, time, endOffset = Infinity, endTime, isolation } = request;
   const cursor = request.cursor === undefined ? undefined : decodeCursor(request.cursor);
   const partitionCount = (await fetchTopic(cluster, topic)).partitions.length;
   if (chosen !== undefined && chosen >= partitionCount) {
@@ -31,10 +31,11 @@ export async function searchRanges({ admin, cluster }: Kafka, request: RecordsRe
   const partitions = numbers.map((partition) => ({ topic, partition }));
   // Read the high watermarks first. Otherwise records that arrive in between would be counted as uncommitted.
   const ends = await readOffsets(admin, partitions, 'latest');
-  const [starts, stable, atTime] = await Promise.all([
+  const [starts, stable, atTime, atEndTime] = await Promise.all([
     readOffsets(admin, partitions, 'earliest'),
     isolation === 'read_uncommitted' ? ends : readOffsets(admin, partitions, 'latest', 'read_committed'),
     time === undefined ? undefined : readOffsets(admin, partitions, dateOf(time)),
+    endTime === undefined ? undefined : readOffsets(admin, partitions, dateOf(endTime)),
   ]);
   const ranges = new Map<number, OffsetRange>();
   const offline = new Map<number, OffsetRange | undefined>();
@@ -43,20 +44,22 @@ export async function searchRanges({ admin, cluster }: Kafka, request: RecordsRe
   for (const partition of numbers) {
     const name = partitionName({ topic, partition });
     const start = starts.get(name);
-    const end = stable.get(name);
+    const stableEnd = stable.get(name);
     const isFinished = cursor?.has(partition) === false;
     const rest = cursor?.get(partition);
-    if (start === undefined || end === undefined) {
+    if (start === undefined || stableEnd === undefined) {
       if (!isFinished) offline.set(partition, rest);
       continue;
     }
     const first = offset ?? (atTime === undefined ? start : atTime.get(name));
-    if (first === undefined) {
+    const endByTime = atEndTime === undefined ? Infinity : atEndTime.get(name);
+    if (first === undefined || endByTime === undefined) {
       const text = `The offset lookup by time failed for ${name}: retry, or start from an offset instead`;
       throw new KafkaError('LEADER_NOT_AVAILABLE', text, { retriable: true });
     }
+    const end = Math.min(stableEnd, endOffset, endByTime);
     total += Math.max(0, end - Math.max(start, first));
-    uncommitted += Math.max(0, (ends.get(name) ?? end) - end);
+    uncommitted += Math.max(0, Math.min(ends.get(name) ?? stableEnd, endOffset, endByTime) - stableEnd);
     if (isFinished) continue;
     // Retention may have deleted a part of the cursor's range.
     ranges.set(partition, { from: Math.max(start, rest?.from ?? first), to: Math.min(end, rest?.to ?? end) });

@@ -15,13 +15,14 @@ export {
   GroupSummary,
   GroupView,
   OffsetChange,
+  OffsetDeletion,
   OffsetReset,
   type GroupMemberView,
   type GroupOffset,
 } from './groups.ts';
 export { Finding } from './health.ts';
 export { RemoteStorageView, type RemoteStorageSummary } from './remote-storage.ts';
-export { QueueLimitsView, QueueSummary, RetentionView, type QueueStatus } from './queues.ts';
+export { QueueHistory, QueueLimitsView, QueueSummary, RetentionView, type QueueStatus } from './queues.ts';
 export { count, oneOf, orNull, textOrNull, time, type Shape } from './shape.ts';
 export {
   ConfigChanges,

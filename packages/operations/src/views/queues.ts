@@ -39,3 +39,10 @@ export type QueueStatus = Shape<typeof QueueStatus>;
 
 export const QueueSummary = Type.Object({ name: Type.String(), status: Type.Optional(QueueStatus) });
 export type QueueSummary = Shape<typeof QueueSummary>;
+
+export const QueueHistory = Type.Object({
+  times: Type.Array(Type.Number(), { description: 'The time of each sample, in milliseconds since the Unix epoch' }),
+  completedPerMinute: Type.Array(count(), { description: 'The jobs that completed in the minute before each sample' }),
+  failedPerMinute: Type.Array(count(), { description: 'The attempts that failed in the minute before each sample' }),
+});
+export type QueueHistory = Shape<typeof QueueHistory>;

@@ -340,7 +340,7 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await eve.getByText(`--operation WRITE --topic ${replay}`).waitFor();
 
     const dialog = await preview(alice);
-    await dialog.getByText('The dead letters remain').waitFor();
+    await dialog.getByText('The originals remain').waitFor();
     await kafka.producer().send(failed, letterOf(1201));
     await dialog.getByRole('checkbox', { name: '{"n":1}' }).uncheck();
     await checkLayout(alice);

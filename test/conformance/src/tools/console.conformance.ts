@@ -185,6 +185,7 @@ describe('web console', requireTools('chromium'), () => {
     await page.getByRole('link', { name: 'Schedules' }).click();
     await submit('New schedule', { 'Schedule ID': 'leap', Cron: '0 9 29 2 *', 'Time zone': 'Asia/Tokyo' });
     await page.getByText('0 9 29 2 * (Asia/Tokyo)').waitFor();
+    await page.getByRole('link', { name: 'Schedules 1' }).waitFor();
     expect(await queue.get('manual')).toMatchObject({ value: 99 });
     expect(await queue.describe()).toMatchObject({ dead: 50, delayed: 1, isPaused: true, limits: { concurrency: 2 } });
     await page.getByRole('link', { name: 'Completed' }).click();

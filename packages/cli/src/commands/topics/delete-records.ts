@@ -3,10 +3,11 @@ import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import type { Command } from 'commander';
 import { partitionsOf } from '../../groups/topic-specs.ts';
 import { withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
+import { confirmDeletion, type ConfirmationFlags } from '../../support/confirmation.ts';
 import { printJson } from '../../support/output.ts';
 import { readOffsetsFile, type OffsetEntry } from '../../support/partitions-file.ts';
 
-interface DeleteFlags extends CommonFlags {
+interface DeleteFlags extends CommonFlags, ConfirmationFlags {
   readonly before?: string;
   readonly offsetJsonFile?: string;
 }
@@ -30,6 +31,7 @@ export function addDeleteRecords(topics: Command): void {
       '--offset-json-file <file>',
       'JSON file with an offset per partition, as for kafka-delete-records (-1 deletes all records)',
     )
+    .option('-y, --yes', 'do not prompt on a terminal')
     .addHelpText('after', examples)
     .action(remove);
 }
@@ -46,6 +48,7 @@ async function remove(topics: readonly string[], flags: DeleteFlags): Promise<vo
             return { ...one, offset: offsetOf(before ?? '') };
           })
         : readOffsetsFile(file);
+    await confirmDeletion(recordsText(entries), flags);
     const offsets = nestPartitions(entries, ({ offset }) => (offset < 0 ? Infinity : offset));
     const { results, failures } = await settle(kafka.admin.deleteRecords(offsets));
     const rows = entries.map(({ topic, partition }) => {
@@ -56,6 +59,13 @@ async function remove(topics: readonly string[], flags: DeleteFlags): Promise<vo
     else for (const row of rows) console.log(row.error ?? `${partitionName(row)} now starts at offset ${row.begins}.`);
     if (rows.some(({ error }) => error !== null)) process.exitCode = 1;
   });
+}
+
+function recordsText(entries: readonly OffsetEntry[]): string {
+  const byOffset = Map.groupBy(entries, ({ offset }) =>
+    offset < 0 ? 'all records' : `the records before offset ${offset}`,
+  );
+  return Array.from(byOffset, ([records, all]) => `${records} of ${all.map(partitionName).join(', ')}`).join(' and ');
 }
 
 function offsetOf(text: string): number {

@@ -18,7 +18,7 @@ afterAll(async () => {
 
 async function run(line: string): Promise<string> {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  using _ = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  using _ = vi.spyOn(console, 'error').mockImplementation((text: string) => console.log(text));
   await runCommand(...line.split(' '), '--bootstrap-server', cluster.bootstrap);
   return log.mock.calls.flat().join('\n');
 }
@@ -35,13 +35,13 @@ test("a replay copies a consumer's matching dead letters without their headers, 
   );
   await using consumer = kafka.consumer({ group: 'billing', topics: ['orders'], stopAtEnd: true });
   await consumer.run(({ value }) => Promise.reject(new Error(`cause:${String(value)}`)), { attempts: 1, deadLetter });
-  await kafka.producer().send(deadLetter, { value: 'cause:down, but not a dead letter' });
+  await kafka.producer().send(deadLetter, { value: 'not selected' });
   const command = 'topics replay failed --contains cause:down --yes';
   expect(await run(`${command} --dry-run`)).toMatch(/Selected 2 dead letters.*2 +cause:down/s);
   await expect(run(command)).rejects.toThrow(`--to ${replay}`);
   await expect(run(`${command} --to failed`)).rejects.toThrow('into the same topic');
   await expect(run(`${command} --to missing`)).rejects.toThrow('Cannot describe topic missing');
-  expect(await run(`${command} --to ${replay}`)).toMatch(/Replayed 2 of 2.*The dead letters remain/s);
+  expect(await run(`${command} --to ${replay}`)).toMatch(/Replayed 2 of 2.*The originals remain/s);
   const copies = (await read(replay)).map(({ key, value, headers }) => [String(key), String(value), headers.toJSON()]);
   expect(copies).toEqual(['o-0', 'o-2'].map((key) => [key, 'down', { trace: 't' }]));
   expect(await read(deadLetter)).toHaveLength(4);
@@ -58,4 +58,65 @@ test('on a terminal, a replay prompts with its count, and copies nothing if the 
   await expect(run('topics replay letters --to declined --json')).rejects.toThrow('nothing was replayed');
   expect(write).toHaveBeenCalledWith('Copy 1 dead letter to declined? [y/N] ');
   expect(await read('declined')).toEqual([]);
+});
+
+test('a replay copies records of any format, and requires --yes for them without a terminal', async () => {
+  await kafka.admin.createTopics({ mixed: {}, copies: {} });
+  const records = [
+    { key: 'a', value: 'nest', headers: { 'x-original-topic': 'orders' } },
+    { key: 'b', value: null, headers: {} },
+    { key: null, value: null, headers: { signal: '1' } },
+  ];
+  const withoutOriginal = { value: null, headers: { '__dlq.errors.offset': '1' } };
+  await kafka.producer().send('mixed', [...records, withoutOriginal]);
+  await expect(run('topics replay mixed --to copies')).rejects.toThrow(/3 records without known .* add --yes/);
+  expect(await read('copies')).toEqual([]);
+  const output = await run('topics replay mixed --to copies --yes');
+  expect(output).toMatch(/omitted 1 dead letter.*Replayed 3 of 3 records/s);
+  expect(output).not.toContain('compacted');
+  const copies = (await read('copies')).map(({ key, value, headers }) => {
+    return { key: key && String(key), value: value && String(value), headers: headers.toJSON() };
+  });
+  expect(copies).toEqual(records);
+
+  await expect(run('topics replay mixed --to copies -p 0 --from 3')).rejects.toThrow('nothing was replayed');
+  expect(await run('topics replay mixed --to copies --contains absent')).toContain('Replayed 0 of 0');
+});
+
+test('the preview warns if the target is compacted, and a failed replay counts its records', async () => {
+  await kafka.admin.createTopics({ keyless: {}, table: { config: { 'cleanup.policy': 'compact,delete' } } });
+  await kafka.producer().send(
+    'keyless',
+    Array.from({ length: 250 }, () => ({ value: 'x' })),
+  );
+  expect(await run('topics replay keyless --to table --dry-run')).toContain('warning: Topic table is compacted');
+  using _ = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  const args = 'topics replay keyless --to table --yes --bootstrap-server'.split(' ');
+  await expect(runCommand(...args, cluster.bootstrap)).rejects.toThrow('key');
+  expect(error).toHaveBeenCalledWith('Replayed 0 of 250: 50 remaining, 200 unconfirmed.');
+});
+
+test('a replay copies only the records between --from and --until', async () => {
+  await kafka.admin.createTopics({ day: { partitions: 2, config: { 'retention.ms': -1 } }, hour: {} });
+  const recordsAt = (hour: number) =>
+    [0, 1].map((partition) => ({ partition, value: `${hour}/${partition}`, timestamp: Date.UTC(2020, 0, 1, hour) }));
+  await kafka.producer().send('day', [1, 2, 3, 4].flatMap(recordsAt));
+  await run('topics replay day --to hour --yes --from 2020-01-01T02:00Z --until 2020-01-01T03:00Z');
+  expect((await read('hour')).map(({ value }) => String(value)).toSorted()).toEqual(['2/0', '2/1']);
+});
+
+test('a replay fails if its records were deleted after the preview', async () => {
+  await kafka.admin.createTopics({ expiring: {}, late: {} });
+  await kafka.producer().send('expiring', [{ value: 'a' }, { value: 'b' }]);
+  const confirmAfterDeletion = async function* () {
+    await kafka.admin.deleteRecords({ expiring: { 0: 2 } });
+    await kafka.producer().send('expiring', { value: 'not previewed' });
+    yield 'y\n';
+  };
+  const input = Object.assign(Readable.from(confirmAfterDeletion()), { isTTY: true });
+  using _in = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never);
+  using _err = vi.spyOn(process, 'stderr', 'get').mockReturnValue({ isTTY: true, write: () => true } as never);
+  await expect(run('topics replay expiring --to late')).rejects.toThrow('were deleted after the preview');
+  expect(await read('late')).toEqual([]);
 });

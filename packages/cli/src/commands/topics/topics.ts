@@ -16,6 +16,7 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../../support/common-options.ts';
+import { confirmDeletion, type ConfirmationFlags } from '../../support/confirmation.ts';
 import { printLines } from '../../support/escaped-console.ts';
 import { warnAboutIneffective } from '../../support/ineffective-configs.ts';
 import { printDone, printFailures, printJson, printNames, printNone, printTable } from '../../support/output.ts';
@@ -60,7 +61,7 @@ type Partition = TopicDescription['partitions'][number];
 export function addTopics(program: Command): void {
   const topics = program
     .command('topics')
-    .description('manage topics and their leaders, show offsets, delete records and replay dead letters');
+    .description('manage topics and their leaders, show offsets, and delete or replay records');
   withTopic(topics.command('create').description('create a topic'))
     .addOption(countOption('-p, --partitions <n>', 'number of partitions', 'num.partitions'))
     .addOption(
@@ -102,12 +103,12 @@ export function addTopics(program: Command): void {
       return withClient(flags, (kafka) => describe(kafka, topic, flags));
     });
   addAlter(topics);
-  withTopic(topics.command('delete').description('delete a topic and all its data')).action(
-    (name: string | undefined, flags: TopicFlags) => {
+  withTopic(topics.command('delete').description('delete a topic and all its data'))
+    .option('-y, --yes', 'do not prompt on a terminal')
+    .action((name: string | undefined, flags: TopicFlags) => {
       const topic = oneName('--topic', name, flags.topic);
       return withClient(flags, (kafka) => remove(kafka, topic, flags));
-    },
-  );
+    });
   addOffsets(topics);
   addDeleteRecords(topics);
   addReplay(topics);
@@ -331,8 +332,9 @@ async function changeReplicationFactor(kafka: Kafka, text: string, flags: AlterF
   printOutcome(outcome, `${subject} replication factor ${factor}.`, flags);
 }
 
-async function remove({ admin }: Kafka, text: string, flags: TopicFlags): Promise<void> {
+async function remove({ admin }: Kafka, text: string, flags: TopicFlags & ConfirmationFlags): Promise<void> {
   const names = await namesOf(admin, text, { internal: false });
+  await confirmDeletion(`${counted(names.length, 'topic')} (${names.join(', ')}) with all records`, flags);
   const deleted = await changedTopics(names, admin.deleteTopics(names));
   printDone(
     deleted.map((name) => `Deleted topic ${name}.`),

@@ -36,4 +36,6 @@ export function useRoute(): Route {
 /** Updates the query of the current view without adding a browser history entry. */
 export function replaceQuery(route: Route, change: QueryChange): void {
   location.replace(linkTo(route.parts, { ...Object.fromEntries(route.query), ...change }));
+  // The browser's own event comes too late for a click that has just applied a filter.
+  window.dispatchEvent(new Event('hashchange'));
 }

@@ -50,7 +50,11 @@ export function ActionDialog(props: ActionDialogProps): JSX.Element {
   );
 }
 
-function ActionForm({ submitLabel, kind, change, children, close }: ActionDialogProps & { close: () => void }) {
+interface ActionFormProps extends Omit<ActionDialogProps, 'label' | 'title'> {
+  readonly close: () => void;
+}
+
+export function ActionForm({ submitLabel, kind, change, children, close }: ActionFormProps): JSX.Element {
   const [values, setValues] = useState(() => new FormData());
   const [unconfirmed, setUnconfirmed] = useState<Change>();
   const form = useRef<HTMLFormElement>(null);

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 interface DebouncedInputProps {
   readonly type: 'search' | 'number' | 'datetime-local';
@@ -12,18 +12,24 @@ interface DebouncedInputProps {
 
 const pauseMs = 300;
 
-/** An input field that calls `onChange` only after the user has stopped typing. */
+/** An input field that calls `onChange` only after the user has stopped typing, or clicks anything. */
 export function DebouncedInput({ type, label, placeholder, value, onChange }: DebouncedInputProps): JSX.Element {
   const [typed, setTyped] = useState(value);
   // The timer calls the latest handler, because an earlier one would restore outdated values of the other filters.
   const handler = useRef(onChange);
   handler.current = onChange;
-  useEffect(() => setTyped(value), [value]);
-  useEffect(() => {
+  useLayoutEffect(() => setTyped(value), [value]);
+  useLayoutEffect(() => {
     if (typed === value) return undefined;
-    const timer = window.setTimeout(() => handler.current(typed), pauseMs);
-    return () => window.clearTimeout(timer);
-  }, [typed]);
+    const apply = (): void => handler.current(typed);
+    const timer = window.setTimeout(apply, pauseMs);
+    // The view renders again before the click reaches its target, so a button acts on the text that the user sees.
+    window.addEventListener('click', apply, true);
+    return () => {
+      window.clearTimeout(timer);
+      window.removeEventListener('click', apply, true);
+    };
+  }, [typed, typed === value]);
   // Pass the attributes as an untyped object, because Preact's typings reject a `type` attribute that is a union of
   // several input types.
   const kind: object = { type, ...(type === 'number' && { min: 0 }), ...(type === 'datetime-local' && { step: 1 }) };

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
-import { linkTo } from '../app/route.ts';
+import { countText } from '../../core/format.ts';
+import { linkTo, type QueryChange } from '../app/route.ts';
 
 interface TabsProps {
   readonly label: string;
@@ -8,18 +9,23 @@ interface TabsProps {
   /** The title of each tab by key. */
   readonly tabs: Readonly<Record<string, string>>;
   readonly current: string;
+  /** The number to show beside a tab's title, by key. */
+  readonly counts?: Readonly<Record<string, number>>;
+  /** The URL parameters that all tabs share. */
+  readonly query?: QueryChange;
 }
 
-export function Tabs({ label, base, tabs, current }: TabsProps): JSX.Element {
+export function Tabs({ label, base, tabs, current, counts = {}, query }: TabsProps): JSX.Element {
   return (
     <nav class="tabs" aria-label={label}>
       {Object.entries(tabs).map(([key, title], index) => (
         <a
           key={key}
-          href={linkTo(index === 0 ? base : [...base, key])}
+          href={linkTo(index === 0 ? base : [...base, key], query)}
           aria-current={key === current ? 'page' : undefined}
         >
           {title}
+          {counts[key] !== undefined && <span class="count"> {countText(counts[key])}</span>}
         </a>
       ))}
     </nav>

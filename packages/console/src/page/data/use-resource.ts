@@ -21,6 +21,8 @@ export interface ResourceOptions<T> {
   readonly everyMs?: number | false;
   /** Keeps showing the previous path's data until the new path has loaded. */
   readonly keepsOld?: boolean;
+  /** With `false`, nothing is requested. */
+  readonly isEnabled?: boolean;
   /** Replaces the GET request, for a resource that takes several. */
   readonly load?: (path: string, signal: AbortSignal) => Promise<T>;
 }
@@ -48,10 +50,11 @@ async function fetchTimed<T>(path: string, signal: AbortSignal): Promise<T> {
 
 export function useResource<T>(
   path: string,
-  { everyMs = 5000, keepsOld, load = fetchTimed<T> }: ResourceOptions<T> = {},
+  { everyMs = 5000, keepsOld, isEnabled = true, load = fetchTimed<T> }: ResourceOptions<T> = {},
 ): Resource<T> {
   const { data, error, dataUpdatedAt, isFetching, refetch } = useQuery<T>({
     queryKey: [path],
+    enabled: isEnabled,
     queryFn: ({ signal }) =>
       load(path, everyMs === false ? signal : AbortSignal.any([signal, AbortSignal.timeout(pollTimeoutMs)])),
     refetchInterval: () => everyMs && Math.max(everyMs, Math.min(maxPauseMs, pauseFactor * (tookMs.get(path) ?? 0))),

@@ -16,6 +16,7 @@ import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Findings } from '../health/findings.tsx';
 import { useFindings } from '../health/use-findings.ts';
+import { DeleteOffsets } from './delete-offsets.tsx';
 import { GroupState } from './group-state.tsx';
 import { LagText } from './lag-text.tsx';
 import { ResetOffsets } from './reset-offsets.tsx';
@@ -49,6 +50,7 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
               <button type="button" aria-expanded={isMoving} onClick={() => setMoving(!isMoving)}>
                 {isMoving ? 'Close' : 'Reset offsets'}
               </button>
+              {data.topics.length > 0 && <DeleteOffsets group={data} />}
             </div>
             {isMoving && <ResetOffsets group={data} />}
             <LagHistory groupId={groupId} />

@@ -1,4 +1,5 @@
 import { finding } from '@tidelog/operations';
+import { causes } from '@tidelog/operations/causes';
 import { expect, test } from 'vitest';
 import { isIncomplete, rolesText, verdictOn } from './verdict.ts';
 
@@ -15,6 +16,14 @@ test('the most severe finding is the verdict, with its first sentence as the hea
     advice: 'Elections are impossible. Start it.',
     others: [down],
   });
+});
+
+test('a long problem is shown below the summary of its cause', () => {
+  const problem = 'Group billing is slow: its consumer commits progress, but the group has a lag of 2,000,000 records.';
+  const findings = [finding('group-slow', problem, { remedy: 'Add one.' })];
+  const { text, advice } = verdictOn({ ...healthy, findings });
+  expect(text).toBe(`${causes['group-slow'].summary}.`);
+  expect(advice).toBe(`${problem} Add one.`);
 });
 
 test('a note does not change a healthy verdict', () => {

@@ -1,4 +1,5 @@
 /** Summarizes the cluster's health in one sentence, with advice if it is unhealthy. */
+import { causes, type Cause } from '@tidelog/operations/causes';
 import type { BrokerView, ClusterView, Finding } from '@tidelog/operations/views';
 import { countText } from '../../core/format.ts';
 import type { Tone } from '../components/state.tsx';
@@ -31,8 +32,7 @@ export function verdictOn({
 }: Pick<ClusterView, 'findings' | 'partitions' | 'offline' | 'underReplicated'>): Verdict {
   const [first, ...others] = findings;
   if (first !== undefined && first.severity !== 'info') {
-    const [text = '', ...rest] = first.problem.split(/(?<=\.) (?=[A-Z])/);
-    return { tone: toneOf(first), text, advice: [...rest, first.remedy].join(' '), others };
+    return { tone: toneOf(first), ...headlineOf(first), others };
   }
   if (offline === undefined)
     return { tone: 'quiet', text: 'The state of the partitions is unknown.', others: findings };
@@ -42,6 +42,15 @@ export function verdictOn({
     return { tone: 'warn', text: 'Some partitions are under-replicated.', others: findings };
   const inSync = partitions === 1 ? '1 partition is in sync.' : `All ${countText(partitions)} partitions are in sync.`;
   return { tone: 'good', text: partitions === 0 ? 'Ready for the first topic.' : inSync, others: findings };
+}
+
+const maxHeadlineLength = 80;
+
+/** The headline is the problem's first sentence, or the summary of its cause if that sentence is long. */
+function headlineOf({ cause, problem, remedy }: Finding): Pick<Verdict, 'text' | 'advice'> {
+  const [text = '', ...rest] = problem.split(/(?<=\.) (?=[A-Z])/);
+  if (text.length <= maxHeadlineLength) return { text, advice: [...rest, remedy].join(' ') };
+  return { text: `${causes[cause as Cause].summary}.`, advice: `${problem} ${remedy}` };
 }
 
 /** Returns true if sums over partitions may be too low, because some partitions are offline or in an unknown state. */

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { JobPage, JobQuery } from '../../api/queues.ts';
 import { lineOf } from '../../core/payload-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
-import { BulkForm, type FailedItem } from '../components/bulk-form.tsx';
+import { BulkForm, type BulkItem } from '../components/bulk-form.tsx';
 import { Command } from '../components/command.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useSelection } from '../data/use-bulk-action.ts';
@@ -35,6 +35,11 @@ export function useJobs(queue: string, query: Query): Resource<JobPage> {
   return useResource(jobsPath(queue, query), query.text || query.where ? { everyMs: false, load } : {});
 }
 
+/** Loads one job without polling, so that a form keeps the user's changes if the job is removed. */
+export function useJob(queue: string, id: string): Resource<JobPage> {
+  return useResource(jobsPath(queue, { id }), { everyMs: false });
+}
+
 interface RetryFormProps {
   readonly queue: string;
   readonly filter: Record<'text' | 'where', string>;
@@ -44,14 +49,15 @@ interface RetryFormProps {
 const words = { noun: 'job', verb: 'Retry', pastTense: 'Retried', missing: 'no longer dead' };
 
 export function RetryForm({ queue, filter, close }: RetryFormProps): JSX.Element {
-  const newestFirst = useSelection<FailedItem>(async function* (signal) {
+  const newestFirst = useSelection<BulkItem>(async function* (signal) {
     for await (const { jobs } of pagesOf(queue, { ...filter, state: 'dead', limit: '500' }, signal)) {
       yield jobs.map(({ id, error = '', value }) => ({ id, error, preview: lineOf(value) }));
     }
   });
-  const apply = async (batch: readonly FailedItem[]): Promise<number> => {
+  const apply = async (batch: readonly BulkItem[], signal: AbortSignal): Promise<number> => {
     const body = { ids: batch.map(({ id }) => id) };
-    return (await fetchJson<{ count: number }>(pathOf('queues', queue, 'redrive'), { method: 'POST', body })).count;
+    return (await fetchJson<{ count: number }>(pathOf('queues', queue, 'redrive'), { method: 'POST', body, signal }))
+      .count;
   };
   const options = [
     filter.text && `--contains ${shellWord(filter.text)}`,

@@ -3,10 +3,10 @@ import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import { errorLine } from '@tidelog/operations/dead-letters';
 import type { QueueStatus } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import type { JobView } from '../../api/queues.ts';
 import { agoText, countOf, countText, durationText } from '../../core/format.ts';
-import { jsonTree } from '../../core/json-tree.ts';
-import { isTruncated, lineOf, textOf } from '../../core/payload-text.ts';
+import { lineOf } from '../../core/payload-text.ts';
 import { retentionText } from '../../core/queue-text.ts';
 import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
@@ -14,9 +14,10 @@ import { ActionDialog, type Change, type Fields } from '../components/action-dia
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { ModalButton } from '../components/modal-button.tsx';
-import { pathOf } from '../data/api-client.ts';
-import { JsonView } from '../records/record-detail.tsx';
+import { PayloadView } from '../records/payload-view.tsx';
 import { RetryForm, useJobs } from './job-search.tsx';
+import { CopyJobForm } from './new-job.tsx';
+import { changeOf } from './queue-change.ts';
 
 interface JobsProps {
   readonly queue: string;
@@ -25,10 +26,8 @@ interface JobsProps {
   readonly route: Route;
 }
 
-/** `words` are the subcommand and the arguments of the equivalent `tidelog queues` command, without the queue. */
-export function changeOf(queue: string, action: string, body: object, [subcommand, ...words]: string[]): Change {
-  const command = `tidelog queues ${subcommand} ${shellWord(queue)} ${words.join(' ')}`.trim();
-  return { path: pathOf('queues', queue, action), method: 'POST', body, command };
+export function jobFilterOf({ query }: Route): Record<'text' | 'where', string> {
+  return { text: query.get('text') ?? '', where: query.get('where') ?? '' };
 }
 
 export function relativeText(time: number): string {
@@ -39,7 +38,7 @@ export function relativeText(time: number): string {
 export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
   const id = route.query.get('id') ?? '';
   const after = route.query.get('after') ?? '';
-  const filter = { text: route.query.get('text') ?? '', where: route.query.get('where') ?? '' };
+  const filter = jobFilterOf(route);
   const isSearch = filter.text !== '' || filter.where !== '';
   const page = useJobs(queue, { state, id, after, ...filter });
   const count = id === '' ? status[state] : 0;
@@ -53,13 +52,8 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
           value={id}
           onChange={(text) => replaceQuery(route, { id: text })}
         />
-        {state === 'dead' && (
-          <ModalButton
-            class="primary"
-            label={isSearch ? 'Retry matches' : 'Retry all'}
-            title="Retry dead jobs"
-            isHidden={count === 0}
-          >
+        {state === 'dead' && count > 0 && (
+          <ModalButton class="primary" label={isSearch ? 'Retry matches' : 'Retry all'} title="Retry dead jobs">
             {(close) => <RetryForm queue={queue} filter={filter} close={close} />}
           </ModalButton>
         )}
@@ -173,7 +167,6 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
           {name} {isOpen && `(${state})`}
         </p>
         {error !== undefined && <p class="error">{isOpen ? error : errorLine(error)}</p>}
-        {!isOpen && <p class="mono preview">{lineOf(value)}</p>}
         {!isOpen && returnValue !== undefined && <p class="mono preview">Returned {returnValue}</p>}
         {job.progress !== undefined && <p class="mono">Progress {job.progress}</p>}
         <p class="quiet" title={new Date(time).toJSON()}>
@@ -183,7 +176,7 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
         </p>
       </div>
       <JobActions queue={queue} job={job} />
-      {isOpen && <JobContent job={job} />}
+      {isOpen ? <JobContent job={job} /> : value !== null && <ValuePreview value={value} />}
       {isOpen && returnValue !== undefined && (
         <details open>
           <summary>Return value</summary>
@@ -205,15 +198,21 @@ function eventOf(state: string): string {
   return state === 'dead' ? 'Failed' : 'Due';
 }
 
+function ValuePreview({ value }: { value: NonNullable<JobView['value']> }): JSX.Element {
+  const [isExpanded, setExpanded] = useState(false);
+  return (
+    <details onToggle={({ currentTarget }) => setExpanded(currentTarget.open)}>
+      <summary class="mono preview">{lineOf(value) || 'empty value'}</summary>
+      {isExpanded && <PayloadView name="Value" payload={value} whenTruncated="Open the job to see more." />}
+    </details>
+  );
+}
+
 function JobContent({ job: { value, headers = [] } }: { job: JobView }): JSX.Element {
-  const tree = value === null ? undefined : jsonTree(value);
   return (
     <div>
-      <div class="payload" tabIndex={0} role="region" aria-label="Value">
-        {tree ? <JsonView tree={tree} openLevels={3} /> : <pre>{(value && textOf(value)) ?? lineOf(value)}</pre>}
-      </div>
-      {value !== null && isTruncated(value) && (
-        <p class="quiet">Truncated. "tidelog queues get" prints the whole value.</p>
+      {value !== null && (
+        <PayloadView name="Value" payload={value} whenTruncated='"tidelog queues get" prints the whole value.' />
       )}
       {headers.map(([name, header], index) => (
         <p key={index} class="quiet">
@@ -245,6 +244,11 @@ function JobActions({ queue, job: { id, state } }: { queue: string; job: JobView
         >
           <p>The job returns to the queue with its attempts reset, and a worker runs it again.</p>
         </ActionDialog>
+      )}
+      {state === 'dead' && (
+        <ModalButton class="small" label="Copy to new job" title={`New job from ${id}`}>
+          {(close) => <CopyJobForm queue={queue} id={id} close={close} />}
+        </ModalButton>
       )}
       {(state === 'waiting' || state === 'delayed') && (
         <ActionDialog

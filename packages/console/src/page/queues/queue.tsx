@@ -1,5 +1,5 @@
-/** The page of one job queue: its counts, limits, jobs and schedules. */
-import type { QueueStatus, QueueSummary } from '@tidelog/operations/views';
+/** The page of one job queue: its counts, throughput, limits, jobs and schedules. */
+import type { QueueHistory, QueueStatus, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { SchedulePage } from '../../api/queues.ts';
 import { countText, durationText } from '../../core/format.ts';
@@ -13,11 +13,13 @@ import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
 import { Tabs } from '../components/tabs.tsx';
+import { TimeChart } from '../components/time-chart.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';
-import { changeOf, Jobs, PageLinks, relativeText } from './jobs.tsx';
+import { jobFilterOf, Jobs, PageLinks, relativeText } from './jobs.tsx';
 import { NewJob, NewSchedule } from './new-job.tsx';
+import { changeOf } from './queue-change.ts';
 
 const counted = [
   ['waiting', 'Waiting'],
@@ -26,13 +28,13 @@ const counted = [
   ['dead', 'Dead'],
 ] as const;
 const states = [...counted, ['completed', 'Completed']] as const;
-/** The number of completed jobs is no figure, because it shows only how many the queue keeps. */
-export const figures = [
-  ...counted,
+const activity = [
   ['completedPerMinute', 'Completed/min'],
   ['failedPerMinute', 'Failed/min'],
   ['workers', 'Workers'],
 ] as const;
+/** The number of completed jobs is no figure, because it shows only how many the queue keeps. */
+export const figures = [...counted, ...activity] as const;
 const tabs = { ...Object.fromEntries(states), schedules: 'Schedules' };
 
 interface OfQueue {
@@ -64,7 +66,15 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
             {data.status && (
               <>
                 <Figures status={data.status} />
-                <Tabs label="Jobs and schedules" base={['queues', name]} tabs={tabs} current={tab} />
+                <History queue={name} />
+                <Tabs
+                  label="Jobs and schedules"
+                  base={['queues', name]}
+                  tabs={tabs}
+                  current={tab}
+                  counts={countsOf(data.status)}
+                  query={jobFilterOf(route)}
+                />
                 {state ? (
                   <Jobs queue={name} status={data.status} state={state} route={route} />
                 ) : (
@@ -88,10 +98,26 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
   );
 }
 
+function countsOf({ waiting, active, delayed, dead, completed, schedules }: QueueStatus): Record<string, number> {
+  return { waiting, active, delayed, dead, completed, schedules };
+}
+
+function History({ queue }: Pick<OfQueue, 'queue'>): JSX.Element | null {
+  const { data } = useResource<QueueHistory>(pathOf('queues', queue, 'history'));
+  if (data === undefined || data.times.length < 2) return null;
+  const { times, completedPerMinute: completed, failedPerMinute: failed } = data;
+  return (
+    <section class="two plots">
+      <TimeChart title="Throughput (jobs/min)" times={times} lines={{ completed }} format={countText} hidesLatest />
+      <TimeChart title="Failures (attempts/min)" times={times} lines={{ failed }} format={countText} hidesLatest />
+    </section>
+  );
+}
+
 function Figures({ status }: Pick<OfQueue, 'status'>): JSX.Element {
   const { concurrency, rate } = status.limits;
   const shown = [
-    ...figures.map(([key, title]) => [title, countText(status[key])]),
+    ...activity.map(([key, title]) => [title, countText(status[key])]),
     ['Oldest due', oldestDueText(status)],
     ...(concurrency ? [['Concurrency limit', countText(concurrency)]] : []),
     ...(rate ? [[`Limit per ${durationText(rate.perMs)}`, countText(rate.max)]] : []),

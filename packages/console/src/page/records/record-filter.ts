@@ -15,6 +15,8 @@ export interface RecordFilter {
   readonly from: Start;
   /** The start offset, or the start time in the format of a `datetime-local` input. */
   readonly at: string;
+  /** The end, which is excluded, in the format of `at`. */
+  readonly until: string;
   readonly partition: string;
   readonly text: string;
   readonly key: string;
@@ -31,6 +33,7 @@ export function filterOf(query: URLSearchParams): RecordFilter {
   return {
     from: Object.hasOwn(starts, from) && !isLive ? (from as Start) : 'newest',
     at: query.get('at') ?? '',
+    until: query.get('until') ?? '',
     partition: query.get('partition') ?? '',
     text: query.get('text') ?? '',
     key: query.get('key') ?? '',
@@ -46,12 +49,15 @@ export function isSearch({ text, key, where }: RecordFilter): boolean {
 }
 
 export function searchQueryOf(filter: RecordFilter): SearchQuery {
-  const { from, at, cursor } = filter;
+  const { from, at, until, cursor } = filter;
   const positions: Record<Start, SearchQuery> = {
     newest: {},
     oldest: { from: 'oldest' },
-    offset: { offset: Number(at) },
-    time: at === '' ? { from: 'oldest' } : { time: new Date(at).getTime() },
+    offset: { offset: Number(at), ...(until !== '' && { endOffset: Number(until) }) },
+    time: {
+      ...(at === '' ? { from: 'oldest' } : { time: new Date(at).getTime() }),
+      ...(until !== '' && { endTime: new Date(until).getTime() }),
+    },
   };
   return { ...positions[from], ...conditionsOf(filter), ...(cursor !== '' && { cursor }) };
 }
@@ -85,7 +91,8 @@ export function optionsOf(filter: RecordFilter): string {
   const { partition, key, text, where, showsUncommitted } = filter;
   const options = {
     partition,
-    from: startOptionOf(filter),
+    from: filter.isLive ? 'latest' : positionOptionOf(filter.from, filter.at),
+    until: positionOptionOf(filter.from, filter.until),
     'with-key': key,
     contains: text,
     filter: where,
@@ -95,8 +102,7 @@ export function optionsOf(filter: RecordFilter): string {
   return given.map(([name, value]) => ` --${name} ${shellWord(value)}`).join('');
 }
 
-function startOptionOf({ from, at, isLive }: RecordFilter): string {
-  if (isLive) return 'latest';
+function positionOptionOf(from: Start, at: string): string {
   if (from === 'offset') return at;
   const time = new Date(at);
   return from === 'time' && !Number.isNaN(time.getTime()) ? time.toISOString() : '';

@@ -1,4 +1,4 @@
-/** The record filters: start position, partition, key, text and conditions. They are stored in the URL. */
+/** The record filters: start and end, partition, key, text and conditions. They are stored in the URL. */
 import type { TopicView } from '@tidelog/operations/views';
 import type { ComponentChildren, JSX } from 'preact';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
@@ -13,8 +13,16 @@ interface RecordToolsProps {
   readonly children: ComponentChildren;
 }
 
+const bounds = {
+  offset: {
+    start: { type: 'number', label: 'Offset' },
+    end: { type: 'number', label: 'End offset', placeholder: 'End' },
+  },
+  time: { start: { type: 'datetime-local', label: 'Time' }, end: { type: 'datetime-local', label: 'End time' } },
+} as const;
+
 export function RecordTools({ topic, route, choice, children }: RecordToolsProps): JSX.Element {
-  const { from, at, partition, text, key, where, showsUncommitted, isLive } = choice;
+  const { from, at, until, partition, text, key, where, showsUncommitted, isLive } = choice;
   const set = (change: QueryChange): void => replaceQuery(route, { ...change, cursor: undefined });
   return (
     <div class="tools">
@@ -22,7 +30,7 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
         aria-label="Start position"
         value={from}
         disabled={isLive}
-        onChange={({ currentTarget }) => set({ from: currentTarget.value, at: undefined })}
+        onChange={({ currentTarget }) => set({ from: currentTarget.value, at: undefined, until: undefined })}
       >
         {Object.entries(starts).map(([value, title]) => (
           <option key={value} value={value}>
@@ -30,11 +38,13 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
           </option>
         ))}
       </select>
-      {from === 'offset' && (
-        <DebouncedInput type="number" label="Offset" value={at} onChange={(value) => set({ at: value })} />
-      )}
-      {from === 'time' && (
-        <DebouncedInput type="datetime-local" label="Time" value={at} onChange={(value) => set({ at: value })} />
+      {(from === 'offset' || from === 'time') && (
+        <>
+          <DebouncedInput {...bounds[from].start} value={at} onChange={(value) => set({ at: value })} />
+          <label class="switch">
+            until <DebouncedInput {...bounds[from].end} value={until} onChange={(value) => set({ until: value })} />
+          </label>
+        </>
       )}
       <select
         aria-label="Partition"

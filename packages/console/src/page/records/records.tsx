@@ -1,5 +1,5 @@
 /** The records tab of a topic. It shows pages of records, the results of a search, or the live stream. */
-import type { TopicView } from '@tidelog/operations/views';
+import type { ConfigView, TopicView } from '@tidelog/operations/views';
 import { Download, RotateCw } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -17,6 +17,7 @@ import { pathOf } from '../data/api-client.ts';
 import { saveFile } from '../data/save-file.ts';
 import { useLiveRecords, type Live } from '../data/use-live-records.ts';
 import { useRecordSearch } from '../data/use-record-search.ts';
+import { useResource } from '../data/use-resource.ts';
 import {
   commandOf,
   filterOf,
@@ -68,8 +69,8 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
         >
           {isWriting ? 'Close' : 'Produce record'}
         </button>
+        {!isLive && !topic.isInternal && <ReplayButton topic={topic.name} choice={choice} records={records} />}
       </RecordTools>
-      {!isLive && <DeadLetterTools topic={topic.name} choice={choice} records={records} />}
       {isWriting && <WriteRecord topic={topic} onWritten={search.restart} />}
       {isInvalid && <FilterHelp error={problem.detail} />}
       {!isInvalid && isLive && <LiveState live={live} />}
@@ -94,29 +95,24 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
   );
 }
 
-function DeadLetterTools({
-  topic,
-  choice,
-  records,
-}: {
-  topic: string;
-  choice: RecordFilter;
-  records: readonly RecordView[];
-}) {
-  if (!records.some((record) => letterOf(record) !== undefined)) return null;
+interface ReplayButtonProps {
+  readonly topic: string;
+  readonly choice: RecordFilter;
+  readonly records: readonly RecordView[];
+}
+
+function ReplayButton({ topic, choice, records }: ReplayButtonProps): JSX.Element | null {
+  const { data: configs } = useResource<ConfigView[]>(pathOf('topics', topic, 'configs'), { everyMs: false });
+  if (configs?.some(({ name, value }) => name === 'job.queue.enable' && value === 'true')) return null;
+  const hasLetters = records.some((record) => letterOf(record) !== undefined);
   return (
-    <div class="tools">
-      <ModalButton
-        class="primary"
-        label={isSearch(choice) ? 'Replay matches' : 'Replay all'}
-        title="Replay dead letters"
-      >
-        {(close) => (
-          <ReplayForm topic={topic} source={wholeQueryOf(choice)} options={optionsOf(choice)} close={close} />
-        )}
-      </ModalButton>
-      <span class="quiet">To replay only some dead letters, search for their error or data with Contains.</span>
-    </div>
+    <ModalButton
+      class={hasLetters ? 'primary' : ''}
+      label={isSearch(choice) ? 'Replay matches' : 'Replay all'}
+      title={`Replay ${hasLetters ? 'dead letters' : 'records'} of ${topic}`}
+    >
+      {(close) => <ReplayForm topic={topic} source={wholeQueryOf(choice)} options={optionsOf(choice)} close={close} />}
+    </ModalButton>
   );
 }
 
@@ -139,6 +135,7 @@ function NoRecords({ topic, choice, page }: { topic: string; choice: RecordFilte
   if (isSearch(choice)) return <Empty title={`${more} records match.`} />;
   if (page.uncommitted > 0) return <Empty title={`${more} committed records.`} />;
   if (cursor !== '') return <Empty title="No more records." />;
+  if (choice.until !== '') return <Empty title="No records in this range." />;
   if (from === 'offset' || from === 'time') return <Empty title="No records at or after this position." />;
   if (page.total > 0 && !choice.showsUncommitted) {
     return <Empty title="No committed records. The log contains only aborted transactions or transaction markers." />;

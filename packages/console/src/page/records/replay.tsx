@@ -1,12 +1,20 @@
-/** The dialog that copies dead letters to the topic from which their consumer group processes them again. */
-import { deadLetterOf, lettersRemainText, suggestReplayTopic, type DeadLetter } from '@tidelog/operations/dead-letters';
-import type { TopicSummary, TopicView } from '@tidelog/operations/views';
+/** The dialog that copies records, such as dead letters, to another topic. */
+import {
+  compactionWarning,
+  deadLetterOf,
+  isDeadLetterHeader,
+  originalsRemainText,
+  replayNoun,
+  suggestReplayTopic,
+  type DeadLetter,
+} from '@tidelog/operations/dead-letters';
+import type { ConfigView, TopicSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordPage, RecordView, Replay, Replayed } from '../../api/records.ts';
 import { countOf } from '../../core/format.ts';
 import { lineOf } from '../../core/payload-text.ts';
-import { BulkForm, type FailedItem } from '../components/bulk-form.tsx';
+import { BulkForm, type BulkItem } from '../components/bulk-form.tsx';
 import { Command } from '../components/command.tsx';
 import { fetchJson, pathOf, ProblemError } from '../data/api-client.ts';
 import { useSelection } from '../data/use-bulk-action.ts';
@@ -20,7 +28,11 @@ export function letterOf({ headers }: RecordView): DeadLetter | undefined {
   });
 }
 
-interface Letter extends FailedItem, DeadLetter, Pick<RecordView, 'partition' | 'offset'> {}
+interface SelectedRecord
+  extends BulkItem, Partial<Pick<DeadLetter, 'replayTopic'>>, Pick<RecordView, 'partition' | 'offset'> {
+  /** True if the record has a header of a known dead-letter format. */
+  readonly isLetter: boolean;
+}
 
 interface ReplayFormProps {
   readonly topic: string;
@@ -31,12 +43,11 @@ interface ReplayFormProps {
   readonly close: () => void;
 }
 
-const words = { noun: 'dead letter', verb: 'Replay', pastTense: 'Replayed', missing: 'deleted after the preview' };
+const words = { verb: 'Replay', pastTense: 'Replayed', missing: 'deleted after the preview' };
 const pageSize = 500;
 const maxListedTopics = 1000;
 
 export function ReplayForm({ topic, source, options, close }: ReplayFormProps): JSX.Element {
-  const { data: topics = [] } = useResource<TopicSummary[]>('/topics', { everyMs: false });
   const [typed, setTyped] = useState<string>();
   const [sourceId, setSourceId] = useState<string>();
   const [omitted, setOmitted] = useState(0);
@@ -44,26 +55,30 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
     setSourceId((await fetchJson<TopicView>(pathOf('topics', topic), { signal })).topicId);
     const pages = 'length' in source ? [{ records: source, unreadable: 0 }] : searchAll(topic, source, signal);
     for await (const { records, unreadable } of pages) {
-      const letters = records.flatMap(replayableOf);
-      setOmitted((count) => count + unreadable + records.length - letters.length);
-      yield letters;
+      const replayable = records.flatMap(replayableOf);
+      setOmitted((count) => count + unreadable + records.length - replayable.length);
+      yield replayable;
     }
   });
-  const names = topics
-    .filter(({ name, isInternal, isQueue }) => name !== topic && !isInternal && !isQueue)
-    .map(({ name }) => name);
-  const target = typed ?? suggestReplayTopic(topic, selection.items, names) ?? '';
-  const apply = async (batch: readonly Letter[]): Promise<number> => {
+  const { target, names, warning, isChecked } = useTarget(topic, typed, selection.items);
+  const apply = async (batch: readonly SelectedRecord[], signal: AbortSignal): Promise<number> => {
+    // A new suggestion must not redirect the remaining batches.
+    setTyped(target);
     const body: Replay = {
       source: topic,
       sourceId,
       records: batch.map(({ partition, offset }) => ({ partition, offset })),
     };
-    return (await fetchJson<Replayed>(pathOf('topics', target, 'replay'), { method: 'POST', body })).count;
+    return (await fetchJson<Replayed>(pathOf('topics', target, 'replay'), { method: 'POST', body, signal })).count;
   };
   return (
     <div class="stack">
-      <BulkForm selection={selection} words={words} apply={target === '' ? undefined : apply} close={close}>
+      <BulkForm
+        selection={selection}
+        words={{ ...words, noun: replayNoun(selection.items) }}
+        apply={isChecked ? apply : undefined}
+        close={close}
+      >
         <label class="field">
           Target topic
           <input
@@ -80,13 +95,15 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
             <option key={name} value={name} />
           ))}
         </datalist>
+        {warning !== undefined && <p class="note">{warning}</p>}
         <p>
-          Every consumer group of the target receives the copies, without their dead-letter headers. {lettersRemainText}
+          Every consumer group of the target receives the copies, without any known dead-letter headers.{' '}
+          {originalsRemainText}
         </p>
         {omitted > 0 && (
           <p class="note">
-            Not selected: {countOf(omitted, 'record')} without dead-letter headers, without a copy of the original, or
-            that the filter could not check.
+            Not selected: {countOf(omitted, 'record')} without a copy of the original, or that the filter could not
+            check.
           </p>
         )}
       </BulkForm>
@@ -95,12 +112,29 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
   );
 }
 
-function replayableOf(record: RecordView): Letter[] {
-  const { partition, offset, key, value } = record;
-  const letter = letterOf(record);
+/** Returns the typed or suggested target. `isChecked` is false while it is empty or its warning is still loading. */
+function useTarget(source: string, typed: string | undefined, records: readonly SelectedRecord[]) {
+  const { data: topics = [] } = useResource<TopicSummary[]>('/topics', { everyMs: false });
+  const names = topics
+    .filter(({ name, isInternal, isQueue }) => name !== source && !isInternal && !isQueue)
+    .map(({ name }) => name);
+  const target = typed ?? suggestReplayTopic(source, records, names) ?? '';
+  const { data, problem } = useResource<ConfigView[]>(pathOf('topics', target, 'configs'), {
+    everyMs: false,
+    isEnabled: target !== '',
+  });
+  const isChecked = (data ?? problem) !== undefined;
+  const policy = data?.find(({ name }) => name === 'cleanup.policy')?.value;
+  const exists = data !== undefined || names.includes(target);
+  return { target, names, isChecked, warning: isChecked && exists ? compactionWarning(target, policy) : undefined };
+}
+
+function replayableOf(record: RecordView): SelectedRecord[] {
+  const { partition, offset, key, value, headers } = record;
+  const isLetter = headers.some(([name]) => isDeadLetterHeader(name));
   // A share group's dead letter has only headers if the original was not copied.
-  if (letter === undefined || (key === null && value === null)) return [];
-  return [{ ...letter, partition, offset, id: `${partition}@${offset}`, preview: lineOf(value) }];
+  if (isLetter && key === null && value === null) return [];
+  return [{ ...letterOf(record), isLetter, partition, offset, id: `${partition}@${offset}`, preview: lineOf(value) }];
 }
 
 /** Yields every page of a search. Throws if a partition is unavailable, because the selection would be incomplete. */

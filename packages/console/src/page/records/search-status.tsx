@@ -12,7 +12,7 @@ export function SearchProgress({ search }: { search: RecordSearch }): JSX.Elemen
   const found = `${countText(records.length)} ${records.length === 1 ? 'match' : 'matches'} on this page.`;
   const extent = total === 0 ? '' : ` Scanned ${countText(scanned)} of ${countOf(total, 'offset')}.`;
   const remainder = remaining === 0 ? '' : extent;
-  const ending = isComplete === true ? ' Searched to the end of the topic.' : remainder;
+  const ending = isComplete === true ? ' Searched to the end.' : remainder;
   const texts = {
     running: `Searching. ${found}${extent}`,
     stopped: `Stopped. ${found}${extent}`,

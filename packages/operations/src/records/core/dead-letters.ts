@@ -20,7 +20,7 @@ export interface DeadLetter {
 
 export const isDeadLetterHeader = (name: string): boolean => formats.some(({ prefix }) => name.startsWith(prefix));
 
-/** Returns undefined if the record is not a dead letter. */
+/** Returns undefined if the record has no error header of a known format. */
 export function deadLetterOf(header: HeaderLookup): DeadLetter | undefined {
   for (const { prefix, error: errorHeader } of formats) {
     const error = header(errorHeader);
@@ -30,15 +30,20 @@ export function deadLetterOf(header: HeaderLookup): DeadLetter | undefined {
   return undefined;
 }
 
-/** Returns the existing replay topic for these letters, unless they belong to several. */
+/** Returns the existing replay topic for the dead letters among the records, unless they belong to several. */
 export function suggestReplayTopic(
   source: string,
-  letters: readonly DeadLetter[],
+  records: readonly Partial<DeadLetter>[],
   existing: readonly string[],
 ): string | undefined {
-  const ofGroups = new Set(letters.map(({ replayTopic }) => replayTopic));
+  const ofGroups = new Set(records.flatMap(({ replayTopic }) => replayTopic ?? []));
   const candidates = [source.replace(/\.failed$/, '.replay'), ...(ofGroups.size === 1 ? ofGroups : [])];
   return candidates.find((name) => name !== source && existing.includes(name));
+}
+
+/** Returns the noun for a selection: `dead letter` if every record has a header of a known format. */
+export function replayNoun(records: readonly { readonly isLetter: boolean }[]): string {
+  return records.length > 0 && records.every(({ isLetter }) => isLetter) ? 'dead letter' : 'record';
 }
 
 const maxErrorLength = 200;
@@ -47,10 +52,21 @@ const maxErrorLength = 200;
 export const errorLine = (error: string): string => error.replaceAll(/\s+/g, ' ').trim().slice(0, maxErrorLength);
 
 /** Returns each distinct error, shortened to one line, with its count, most frequent first. */
-export function countErrors(items: readonly { readonly error: string }[]): { error: string; count: number }[] {
-  const groups = Map.groupBy(items, ({ error }) => errorLine(error));
+export function countErrors(items: readonly { readonly error?: string }[]): { error: string; count: number }[] {
+  const groups = Map.groupBy(
+    items.flatMap(({ error }) => error ?? []),
+    errorLine,
+  );
   return Array.from(groups, ([error, { length }]) => ({ error, count: length })).sort((a, b) => b.count - a.count);
 }
 
-export const lettersRemainText =
-  'The dead letters remain in their topic, and no offsets are committed, so another replay would copy them again.';
+export const originalsRemainText =
+  'The originals remain in their topic, and no offsets are committed, so another replay would copy them again.';
+
+/** Returns the warning for a replay into a topic with this `cleanup.policy`, which is undefined if it is unreadable. */
+export function compactionWarning(target: string, policy: string | null | undefined): string | undefined {
+  const effect = 'replaces the current value of its key, even a newer one, and a record without a key is rejected';
+  if (typeof policy !== 'string')
+    return `Cannot read the cleanup.policy of ${target}. If it is compacted, each copy ${effect}.`;
+  return policy.includes('compact') ? `Topic ${target} is compacted. Each copy ${effect}.` : undefined;
+}
