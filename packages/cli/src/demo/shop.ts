@@ -1,26 +1,37 @@
 /** The traffic of `tidelog demo`: customers place orders, billing writes payments, and shipping reads them. */
 import { setInterval, setTimeout as sleep } from 'node:timers/promises';
 import { json, Kafka, string, topic } from '@tidelog/client';
-import { silentLogger } from '@tidelog/base';
-import { OrderAudit, type AuditResult } from './core/order-audit.ts';
+import { must, silentLogger } from '@tidelog/base';
+import { ReadAudit, sumOf } from '../soak/core/read-audit.ts';
+import { SendLedger } from '../soak/core/send-ledger.ts';
+
+export interface AuditResult {
+  readonly acknowledged: number;
+  /** The acknowledged orders that the topic does not contain. */
+  readonly lost: number;
+  /** The extra copies of orders in the topic. */
+  readonly duplicated: number;
+}
 
 const orders = topic('orders', { key: string, value: json<{ id: number; item: string; quantity: number }>() });
 const payments = topic('payments', { key: string, value: json<{ orderId: number; total: number }>() });
 const items = ['coffee', 'tea', 'cocoa', 'croissant', 'bagel'];
 const orderIntervalMs = 10;
+const orderPartitions = 6;
 
 const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
 
 export class Shop implements AsyncDisposable {
   readonly #kafka: Kafka;
-  readonly #acknowledgedIds: number[] = [];
+  /** The orders go to the partitions in turn, so an ID determines the partition and the number within it. */
+  readonly #ledgers = Array.from({ length: orderPartitions }, () => new SendLedger());
 
   constructor(brokers: string) {
     this.#kafka = new Kafka({ brokers, clientId: 'shop', logger: silentLogger });
   }
 
   async createTopics(): Promise<void> {
-    await this.#kafka.admin.createTopics({ orders: { partitions: 6 }, payments: { partitions: 3 } });
+    await this.#kafka.admin.createTopics({ orders: { partitions: orderPartitions }, payments: { partitions: 3 } });
   }
 
   /** Runs the shop until the signal aborts, and then waits for the orders in flight. Rejects if a client fails. */
@@ -45,10 +56,18 @@ export class Shop implements AsyncDisposable {
 
   /** Reads the whole topic and compares it with the acknowledged orders. */
   async audit(): Promise<AuditResult> {
-    const audit = new OrderAudit(this.#acknowledgedIds);
+    // These orders precede the end that the consumer looks up afterward.
+    const ends = this.#ledgers.map(({ settled }) => settled);
+    const acknowledged = this.#ledgers.reduce((sum, ledger) => sum + ledger.acknowledged, 0);
+    const audits = this.#ledgers.map((ledger) => new ReadAudit(ledger));
     await using consumer = this.#kafka.consumer({ topics: [orders], stopAtEnd: true });
-    for await (const { value } of consumer) audit.onRead(value.id);
-    return audit.result;
+    for await (const { partition, offset, value } of consumer) {
+      const isOwn = value.id % orderPartitions === partition;
+      if (isOwn) must(audits[partition]).onRead({ number: Math.floor(value.id / orderPartitions), offset });
+    }
+    for (const [partition, audit] of audits.entries()) audit.onEnd(must(ends[partition]));
+    const { lost, duplicated } = sumOf(audits);
+    return { acknowledged, lost, duplicated };
   }
 
   /** Returns the leader of each partition of the orders. */
@@ -66,15 +85,18 @@ export class Shop implements AsyncDisposable {
 
   async #placeOrders(signal: AbortSignal): Promise<void> {
     await using producer = this.#kafka.producer();
-    let nextId = 1;
+    let nextId = 0;
     for await (const _ of setInterval(orderIntervalMs)) {
       if (signal.aborted) return;
       const id = nextId++;
+      const partition = id % orderPartitions;
+      const ledger = must(this.#ledgers[partition]);
+      const number = ledger.next();
+      const key = `customer-${orderPartitions * randomBelow(100) + partition}`;
       const value = { id, item: items[randomBelow(items.length)] ?? '', quantity: 1 + randomBelow(4) };
-      // An order whose send fails was not acknowledged, so the audit does not expect it.
-      producer.send(orders, { key: `customer-${randomBelow(500)}`, value }).then(
-        () => this.#acknowledgedIds.push(id),
-        () => undefined,
+      producer.send(orders, { partition, key, value }).then(
+        () => ledger.settle(number, 'acknowledged'),
+        () => ledger.settle(number, 'unknown'),
       );
     }
   }

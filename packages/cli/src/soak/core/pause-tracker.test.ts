@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest';
+import { PauseTracker } from './pause-tracker.ts';
+
+test('a pause lasts from the last progress of the first stalled stream until all streams progress again', () => {
+  const pauses = new PauseTracker(2, 0);
+  expect([pauses.onProgress(0, 500), pauses.onProgress(1, 900), pauses.pausedMs(1400)]).toEqual([0, 0, 0]);
+  expect([pauses.onProgress(1, 2000), pauses.pausedMs(3000)]).toEqual([0, 2500]);
+  expect([pauses.onProgress(0, 4000), pauses.onProgress(1, 4100), pauses.onProgress(0, 4200)]).toEqual([0, 3600, 0]);
+  expect(pauses.totals).toEqual({ count: 1, longestMs: 3600, totalMs: 3600 });
+});
