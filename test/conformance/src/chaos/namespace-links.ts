@@ -50,6 +50,16 @@ export class NamespaceLinks implements Links {
     return { nodeId, host: this.#ipOf(nodeId), port: brokerPort, controllerPort, httpPort };
   }
 
+  /** The IP address at which the nodes reach this process. */
+  get clientHost(): string {
+    return this.#ipOf(clientNode);
+  }
+
+  /** Returns the names of all network interfaces of a node, except for its loopback interface. */
+  interfacesOf(nodeId: number): string[] {
+    return [...this.peerInterfacesOf(nodeId), toNode(clientNode)];
+  }
+
   /** Returns the names of a node's network interfaces that lead to the other nodes. */
   peerInterfacesOf(nodeId: number): string[] {
     return nodeIds.filter((id) => id !== nodeId).map(toNode);

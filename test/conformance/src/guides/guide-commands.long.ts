@@ -58,7 +58,7 @@ describe('on three brokers', () => {
   test("the command-line tool's examples run", async () => {
     await operator.run('tidelog topics create copy -p 12');
     // These commands run until they are interrupted, or measure for a long time.
-    const commands = commandsExcept(cli, 'Examples', /consume orders$|tidelog (mirror|debug perf)/);
+    const commands = commandsExcept(cli, 'Examples', /consume orders$|tidelog (mirror|debug perf|debug soak)/);
     expect(await operator.run(commands, { 'create orders': 'create other' })).toContain('orders');
   });
 

@@ -1,11 +1,11 @@
-/** Limits the CPU and the disk of a process, as a container runtime does. Needs root on Linux, and cgroup v1. */
+/** Limits the CPU, the memory and the disk of a process, as a container runtime does. Needs root on Linux, and cgroup v1. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@tidelog/base';
 
-const controllers = ['cpu', 'blkio'] as const;
+const controllers = ['cpu', 'memory', 'blkio'] as const;
 type Controller = (typeof controllers)[number];
 
 const periodMicros = 100_000;
@@ -34,6 +34,10 @@ export class Cgroup implements Disposable {
   limitCpu(cores: number): () => void {
     this.#set('cpu', 'cpu.cfs_quota_us', cores * periodMicros);
     return () => this.#set('cpu', 'cpu.cfs_quota_us', -1);
+  }
+
+  limitMemory(bytes: number): void {
+    this.#set('memory', 'memory.limit_in_bytes', bytes);
   }
 
   /**

@@ -111,6 +111,15 @@ test('a run in which no numbered record can be written is incomplete', async () 
   await using cluster = await createCluster();
   onTestFinished(() => void (process.exitCode = undefined));
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  await runCommand('debug', 'soak', '--duration', '1s', '--config', 'max.message.bytes=80', '--bootstrap-server', cluster.bootstrap);
+  await runCommand(
+    'debug',
+    'soak',
+    '--duration',
+    '1s',
+    '--config',
+    'max.message.bytes=80',
+    '--bootstrap-server',
+    cluster.bootstrap,
+  );
   expect([process.exitCode, log.mock.lastCall]).toEqual([2, [expect.stringMatching(/^Incomplete/)]]);
 });
