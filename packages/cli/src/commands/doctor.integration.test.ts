@@ -4,6 +4,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
 import { must } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import { Kafka } from '@tidelog/client';
 import { Produce, RequestHeader } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
@@ -126,6 +127,19 @@ test('doctor reports a missing quorum for a broker that waits for it at startup'
   await expect
     .poll(() => findings(cluster.bootstrapBrokers[0] ?? '', '--timeout', '500'))
     .toMatch(/has not received the cluster metadata[^]*Start the controllers/);
+});
+
+test('a node that is at its CPU limit while it starts is not busy', async () => {
+  await using cluster = await BreakableCluster.start({ nodes: 2 });
+  const { process: node, faults, httpPort } = cluster.node(1);
+  for (const id of [1, 2]) cluster.node(id).process.kill();
+  faults.isAtCpuLimit = true;
+  node.start().catch(() => undefined);
+  const readiness = async (): Promise<string> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).text();
+  await expect.poll(readiness, { timeout: 60_000 }).toContain('had to wait for a CPU');
+  // This covers `health.stall.ms` several times.
+  await pause(1500);
+  expect(await readiness()).not.toContain('of its CPU limit');
 });
 
 test('doctor, backup status and the console show the backup checkpoint and the size per tier', async () => {
