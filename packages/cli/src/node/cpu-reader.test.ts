@@ -46,3 +46,14 @@ test('follows a changed quota, and keeps the waiting time while its file cannot 
   rmSync(join(root, 'proc/self/schedstat'));
   expect(read()).toMatchObject({ quotaCores: 0.5, waitedMs: 5 });
 });
+
+test('reads the throttled periods of the cgroup that has the lowest quota', () => {
+  const root = systemWith({
+    'proc/self/cgroup': '0::/a/b',
+    ...version2('a', '25000 50000'),
+    ...version2('a/b', '200000 100000'),
+    'sys/fs/cgroup/a/cpu.stat': 'nr_periods 90\nnr_throttled 30\nthrottled_usec 7',
+    'sys/fs/cgroup/a/b/cpu.stat': 'nr_periods 45\nnr_throttled 1',
+  });
+  expect(cpuReader(root)()).toMatchObject({ quotaCores: 0.5, throttledMs: 1500 });
+});

@@ -3,6 +3,9 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { CpuReading } from '@tidelog/base';
 
+type Quota = Pick<CpuReading, 'quotaCores' | 'throttledMs'>;
+const noQuota: Quota = { quotaCores: Infinity, throttledMs: 0 };
+
 /** `root` is the directory that contains `proc` and `sys`. Reading these files involves no disk. */
 export function cpuReader(root = '/'): () => CpuReading {
   const cgroups = cgroupDirectories(root);
@@ -14,8 +17,8 @@ export function cpuReader(root = '/'): () => CpuReading {
     const [, waitedNanos] = numbersIn(posix.join(root, 'proc/self/schedstat'));
     if (waitedNanos !== undefined) waitedMs = waitedNanos / 1e6;
     // The quota can change while the process runs.
-    const quotaCores = Math.min(...cgroups.map(quotaOf));
-    return { processMs: millisOf(all), eventLoopMs: millisOf(eventLoop), waitedMs, quotaCores };
+    const quota = cgroups.map(quotaOf).reduce((a, b) => (a.quotaCores < b.quotaCores ? a : b), noQuota);
+    return { processMs: millisOf(all), eventLoopMs: millisOf(eventLoop), waitedMs, ...quota };
   };
 }
 
@@ -34,10 +37,13 @@ function cgroupDirectories(root: string): string[] {
 }
 
 /** Without a limit, the quota is `max` in cgroup v2 and -1 in v1. */
-function quotaOf(directory: string): number {
+function quotaOf(directory: string): Quota {
   const files = ['cpu.max', 'cpu.cfs_quota_us', 'cpu.cfs_period_us'];
   const [quota = NaN, period = NaN] = files.flatMap((name) => numbersIn(posix.join(directory, name)));
-  return quota > 0 && period > 0 ? quota / period : Infinity;
+  if (!(quota > 0 && period > 0)) return noQuota;
+  const periods = /^nr_throttled (\d+)/m.exec(textOf(posix.join(directory, 'cpu.stat')))?.[1];
+  // A failed read must not look like a counter of 0, which would then seem to jump.
+  return { quotaCores: quota / period, throttledMs: (Number(periods) * period) / 1000 };
 }
 
 function numbersIn(path: string): number[] {

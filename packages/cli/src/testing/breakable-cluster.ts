@@ -126,7 +126,7 @@ function withFaults(world: World, faults: Faults): World {
     clock: overriding(clock, { wall: () => clock.wall() + faults.clockLeadMs }),
     readCpu: () => {
       const usedMs = faults.isAtCpuLimit ? clock.monotonic() / 2 : 0;
-      return { processMs: usedMs, eventLoopMs: usedMs, waitedMs: 0, quotaCores: 0.5 };
+      return { processMs: usedMs, eventLoopMs: usedMs, waitedMs: 0, quotaCores: 0.5, throttledMs: 0 };
     },
     disk: overriding(disk, {
       replaceFileAsync: (path, content, options) =>

@@ -44,6 +44,9 @@ function usageBetween(first: Sample, last: Sample): CpuUsage {
   const elapsedMs = last.at - first.at;
   const ofEventLoop = (last.eventLoopMs - first.eventLoopMs) / elapsedMs;
   // The use before a change of the quota must not be compared with a lower one.
-  const ofQuota = (last.processMs - first.processMs) / elapsedMs / Math.max(first.quotaCores, last.quotaCores);
+  const ofProcess = (last.processMs - first.processMs) / elapsedMs / Math.max(first.quotaCores, last.quotaCores);
+  // Other processes can take a part of the quota, as `tidelog doctor` does when it runs in the node's container.
+  const throttled = first.quotaCores === last.quotaCores ? (last.throttledMs - first.throttledMs) / elapsedMs : 0;
+  const ofQuota = throttled > ofProcess ? throttled : ofProcess;
   return ofQuota > ofEventLoop ? { share: ofQuota, quotaCores: last.quotaCores } : { share: ofEventLoop };
 }
