@@ -111,7 +111,7 @@ export interface FillingDisk {
   readonly filledBy: 'replicas' | 'other-files';
   /** True if the broker has a log directory on a disk with space. */
   readonly hasSpareDirectory: boolean;
-  /** True if the broker is alone in its rack or on its host, and another one has several brokers to drain it to. */
+  /** True if the broker is alone in its rack or on its host, and another one has several brokers and free space. */
   readonly isHeldByRack: boolean;
 }
 
