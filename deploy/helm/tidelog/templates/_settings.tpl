@@ -93,8 +93,15 @@ cluster forms only if all voters are empty (see "First start" in docs/operate/de
 {{- end }}
 {{- if .Values.schemaRegistry.enabled }}
 {{- $name := include "tidelog.name" . }}
-{{- $short := printf "%s.%s" $name .Release.Namespace }}
-{{- $hosts := list $name $short (print $short ".svc") (printf "%s.%s" $name (include "tidelog.domain" .)) }}
+{{- $services := list $name }}
+{{- range until (int (include "tidelog.controllers" .)) }}
+{{- $services = append $services (printf "%s-%d" $name .) }}
+{{- end }}
+{{- $hosts := list }}
+{{- range $services }}
+{{- $short := printf "%s.%s" . $.Release.Namespace }}
+{{- $hosts = concat $hosts (list . $short (print $short ".svc") (printf "%s.%s" . (include "tidelog.domain" $))) }}
+{{- end }}
 {{- $_ := set $settings "admin.allowed.hosts" (join "," (compact (append $hosts (get $settings "admin.allowed.hosts")))) }}
 {{- end }}
 {{- range $key, $value := merge $settings $managed }}

@@ -324,7 +324,7 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
   await expect(runCli(external, as('alice'), 'topics', 'create', 'other')).rejects.toThrow(/authoriz/i);
 });
 
-test('the schema registry accepts the names of the Service, and can be disabled', requireHelm, async () => {
+test('the schema registry accepts the names of the Services, and can be disabled', requireHelm, async () => {
   const manifests = await render({ replicas: 1, config: { 'admin.allowed.hosts': 'proxy' } });
   await using pods = await StatefulSetPods.create(manifests);
   await startAll(pods, [0]);
@@ -333,8 +333,8 @@ test('the schema registry accepts the names of the Service, and can be disabled'
       const target = { host: podAddress(0), port: pods.port('registry'), path: '/subjects', headers: { host } };
       get(target, (response) => resolve(response.resume().statusCode)).on('error', reject);
     });
-  const hosts = ['tidelog:8081', `tidelog.${domain}:8081`, 'proxy', 'other'];
-  expect(await Promise.all(hosts.map(statusFor))).toEqual([200, 200, 200, 403]);
+  const services = ['tidelog', 'tidelog-0'].flatMap((name) => [`${name}:8081`, `${name}.${domain}:8081`]);
+  expect(await Promise.all([...services, 'proxy', 'other'].map(statusFor))).toEqual([200, 200, 200, 200, 200, 403]);
   const exposing = manifests.filter((one) => JSON.stringify(one).includes('"port":8081'));
   expect(exposing.map(({ kind }) => kind).sort()).toEqual(['NetworkPolicy', 'Service', 'Service']);
   expect(JSON.stringify(await render({ schemaRegistry: { enabled: false } }))).not.toMatch(/:8081\b/);
