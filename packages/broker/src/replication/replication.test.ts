@@ -394,6 +394,29 @@ test('a follower that cannot reach the leader leaves the ISR early, and rejoins 
   await until(isrHasAfterCheck(3), 'the follower to rejoin the ISR');
 });
 
+test("a follower that blocks commits is removed only half a minute after a delay of the leader's disk", async () => {
+  const settings = { 'replica.lag.time.max.ms': 3_600_000, 'self.healing.enable': true };
+  await start({ settings, log: { flushBeforeAck: true } });
+  const leader = cluster.broker(1);
+  const checkFor = (seconds: number): void => {
+    for (let check = 0; check < 2 * seconds; check++) leader.replicas.progress.check();
+  };
+  const followerOf = (id: number) => leader.replicas.get('events', 0)?.core.leader?.followers.get(id);
+  await produce(leader, { topicId });
+  cluster.disconnect(3, 1);
+  const synced = Promise.withResolvers<void>();
+  leader.world.disk.syncsWaitFor = synced.promise;
+  const produced = produce(leader, { topicId });
+  await until(() => followerOf(2)?.logEndOffset === 2, 'a witness');
+  checkFor(2);
+  synced.resolve();
+  await until(() => leader.replicas.get('events', 0)?.log?.recoveryPoint === 2, 'the sync');
+  checkFor(15);
+  expect(followerOf(3)?.isOnProbation).toBe(false);
+  checkFor(20);
+  expect([(await produced).errorCode, isr()]).toEqual([ErrorCode.NONE, [1, 2]]);
+});
+
 test('a follower that blocks commits is not removed early if self.healing.enable is false', async () => {
   await start({ settings: { 'replica.lag.time.max.ms': 3_600_000, 'self.healing.enable': false } });
   const leader = cluster.broker(1);
