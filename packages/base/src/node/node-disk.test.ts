@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { NodeDisk } from './node-disk.ts';
 
@@ -15,4 +16,29 @@ test('the size of a volume is a safe integer, although Amazon EFS reports 8 EiB'
   });
   const max = Number.MAX_SAFE_INTEGER;
   expect(await new NodeDisk().freeBytesAsync(tmpdir())).toMatchObject({ total: max, usable: max });
+});
+
+test('an append does not wait behind a backlog of syncs', async () => {
+  const path = fs.mkdtempSync(join(tmpdir(), 'tidelog-disk-'));
+  const hanging: fs.NoParamCallback[] = [];
+  const fdatasync = (_fd: number, done: fs.NoParamCallback): void => void hanging.push(done);
+  const spy = vi.spyOn(fs, 'fdatasync').mockImplementation(fdatasync);
+  syncBuiltinESMExports();
+  vi.stubEnv('UV_THREADPOOL_SIZE', '16');
+  const disk = new NodeDisk();
+  const isolated = disk.isolate(path, () => undefined);
+  onTestFinished(() => {
+    isolated.close();
+    vi.unstubAllEnvs();
+    fs.rmSync(path, { recursive: true });
+  });
+  const file = await disk.openAsync(join(path, 'segment'), 'write');
+  const syncs = Array.from({ length: 20 }, () => file.sync());
+  await file.writeAsync([Buffer.from('record')], 0);
+  spy.mockRestore();
+  syncBuiltinESMExports();
+  for (const done of hanging) done(null);
+  await Promise.all(syncs);
+  await file.closeAsync();
+  expect(fs.readFileSync(file.path, 'utf8')).toBe('record');
 });
