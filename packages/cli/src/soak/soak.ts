@@ -9,7 +9,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must, toError, type Millis } from '@tidelog/base';
-import type { Kafka, MessageBatch, Producer } from '@tidelog/client';
+import type { Kafka, Message, MessageBatch, Producer } from '@tidelog/client';
 import { PauseTracker, type PauseTotals } from './core/pause-tracker.ts';
 import { ReadAudit, sumOf, type AuditCounts, type Violation } from './core/read-audit.ts';
 import { SendLedger, type Outcome } from './core/send-ledger.ts';
@@ -173,7 +173,7 @@ export class Soak {
     return this.#retry('reads', abandon, async () => {
       const group = check === 'group' ? this.#options.name : undefined;
       await using consumer = this.#kafka.consumer({ group, topics: [...this.topics], from: 'earliest' });
-      const onBatch = async (batch: MessageBatch): Promise<void> => {
+      const onBatch = async (batch: MessageBatch<Message>): Promise<void> => {
         const index = this.topics.indexOf(batch.topic) * partitionsPerTopic + batch.partition;
         const source = must(this.#partitions[index]);
         if (await this.#audit(check, source, batch)) unfinished.delete(source);
@@ -185,7 +185,7 @@ export class Soak {
   }
 
   /** Resolves to true if the batch has the end record. */
-  async #audit(check: Check, source: Partition, { messages }: MessageBatch): Promise<boolean> {
+  async #audit(check: Check, source: Partition, { messages }: MessageBatch<Message>): Promise<boolean> {
     const { topic, partition, ledger } = source;
     const audit = source.audits[check];
     if (audit.isBeyondRetention) {
