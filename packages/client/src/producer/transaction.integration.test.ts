@@ -70,14 +70,18 @@ test('commits records to several topics atomically and aborts when the callback 
   }
   await expectIn(kafka, 'a', ['a0', 'a2', 'a4']);
   await expectIn(kafka, 'b', ['b0', 'b2', 'b4']);
-  expect(() => producer.enqueue('a', { value: 'alone' })).toThrow('only inside producer.transaction');
+  expect(() => producer.enqueue('a', { value: 'alone' })).toThrow('Use transaction.send');
 });
 
-test('records enqueued during a transaction are committed with it', async () => {
+test("the producer's own methods cannot write to the open transaction, which may be another caller's", async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ enqueued: {} });
   const producer = kafka.producer({ transactionalId: 'enqueued', lingerMs: 60_000 });
-  await producer.transaction(() => producer.enqueue('enqueued', { value: 'a' }));
+  await producer.transaction(async (transaction) => {
+    expect(() => producer.enqueue('enqueued', { value: 'enqueued' })).toThrow('Use transaction.send');
+    await expect(producer.send('enqueued', { value: 'sent' })).rejects.toThrow('Use transaction.send');
+    void transaction.send('enqueued', { value: 'a' });
+  });
   await expectIn(kafka, 'enqueued', ['a']);
 });
 
@@ -287,26 +291,22 @@ test('reports COMMIT_UNKNOWN if the producer is fenced before it retries a commi
   await expect(write(producer, 'c')).rejects.toMatchObject({ code: 'PRODUCER_FENCED' });
 });
 
-test('a record enqueued during an abort is rejected and not committed with the next transaction', async () => {
+test('a record sent during an abort is rejected and not committed with the next transaction', async () => {
   await using kafka = new Kafka(servers.bootstrap);
   await kafka.admin.createTopics({ leaked: {} });
   await using cluster = faultyCluster();
   await using producer = new Producer(cluster, { transactionalId: 'leaked', lingerMs: 60_000 });
   let rejection: unknown;
   // Simulate a branch of Promise.all that keeps running after another branch has failed.
-  cluster.afterEnd = () => {
-    try {
-      producer.enqueue('leaked', { value: 'late' });
-    } catch (error) {
-      rejection = error;
-    }
-  };
-  const aborted = producer.transaction(() => {
-    producer.enqueue('leaked', { value: 'a' });
+  const aborted = producer.transaction((transaction) => {
+    cluster.afterEnd = () => {
+      transaction.send('leaked', { value: 'late' }).catch((error: unknown) => (rejection = error));
+    };
+    void transaction.send('leaked', { value: 'a' });
     throw new Error('deliberate abort');
   });
   await expect(aborted).rejects.toThrow('deliberate abort');
-  await producer.transaction(() => producer.enqueue('leaked', { value: 'b' }));
+  await producer.transaction((transaction) => void transaction.send('leaked', { value: 'b' }));
   await expect.poll(() => valuesIn(kafka, 'leaked'), { timeout: 60_000 }).toContain('b');
   expect(await valuesIn(kafka, 'leaked')).toEqual(['b']);
   expect(rejection).toMatchObject({ code: 'INVALID_ARGUMENT' });
