@@ -5,8 +5,8 @@ import { topic } from '../serde/topic.ts';
 import { AssignedPartitions, defaultBufferLimits } from './assigned-partitions.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
-function assigned(count: number, maxBufferedBytes = Infinity): AssignedPartitions {
-  const buffers = new AssignedPartitions({ ...defaultBufferLimits, maxBufferedBytes });
+function assigned(count: number, maxBufferedBytes = Infinity, now = () => 0): AssignedPartitions {
+  const buffers = new AssignedPartitions(now, { ...defaultBufferLimits, maxBufferedBytes });
   buffers.add(Array.from({ length: count }, (_, partition) => new PartitionBuffer(topic('orders'), partition, 0)));
   for (const buffer of buffers.all) buffer.seek(0);
   buffers.take(1);
@@ -42,6 +42,25 @@ test('partitions with a backlog alternate', () => {
   const buffers = assigned(3);
   for (const partition of [2, 0]) fill(buffers, partition, 1000);
   expect(Array.from({ length: 5 }, () => buffers.take(500)?.buffer.partition)).toEqual([2, 0, 2, 0, undefined]);
+});
+
+test('records that arrive while a partition delivers wait until the other partitions have been served', () => {
+  const buffers = assigned(2);
+  for (const partition of [0, 1]) fill(buffers, partition, 2);
+  const takeAndRefill = (): number => fill(buffers, must(buffers.take(1)).buffer.partition, 1).partition;
+  expect(Array.from({ length: 6 }, takeAndRefill)).toEqual([0, 0, 1, 1, 0, 0]);
+});
+
+test('a slow handler moves to the next partition after a second, and each partition stays in order', () => {
+  let now = 0;
+  const buffers = assigned(2, Infinity, () => now);
+  for (const partition of [0, 1]) fill(buffers, partition, 100);
+  const handle = (): string => {
+    const { buffer, records } = must(buffers.take(1));
+    now += 700;
+    return `${buffer.partition}@${records[0].offset}`;
+  };
+  expect(Array.from({ length: 6 }, handle)).toEqual(['0@0', '0@1', '1@0', '1@1', '0@2', '0@3']);
 });
 
 test('a paused partition delivers its buffered records only after it is resumed', () => {

@@ -21,7 +21,7 @@ function positionsIn(
 ): Positions {
   return new Positions({
     cluster,
-    buffers: new AssignedPartitions(),
+    buffers: new AssignedPartitions(() => 0),
     groupId: undefined,
     from: 'earliest',
     isReadCommitted: true,
@@ -120,7 +120,7 @@ test('reloadPosition returns to the committed offset even if a seek replaced an 
   );
   await admin.alterConsumerGroupOffsets('chooser', { chosen: { 0: 2 } });
   const buffer = new PartitionBuffer(topic('chosen', { value: string }), 0, 0);
-  const buffers = new AssignedPartitions();
+  const buffers = new AssignedPartitions(() => 0);
   buffers.add([buffer]);
   let found = Promise.withResolvers<void>();
   const positions = new Positions({
@@ -191,7 +191,7 @@ test.each(['known', 'unknown'])('fails instead of retrying when a %s topic is no
     { principal: 'User:bob', operation: 'ALL', resourceType: 'TOPIC', resourceName: 'secret' },
   ]);
   await expect.poll(() => owner.admin.listTopics()).not.toContain('secret');
-  const buffers = new AssignedPartitions();
+  const buffers = new AssignedPartitions(() => 0);
   buffers.add([new PartitionBuffer(topic('secret'), 0, 0)]);
   const tried = Promise.withResolvers<unknown>();
   const positions = new Positions({

@@ -23,6 +23,11 @@ export class TimeSlice {
     this.#world = world;
   }
 
+  /** The time of the latest clock read, which is cheaper than another one. */
+  get readAt(): Millis {
+    return this.#readAt;
+  }
+
   /** True if the caller must await {@link next} before it runs more application code. */
   get isOver(): boolean {
     if (this.#isOver || --this.#checksLeft > 0) return this.#isOver;
