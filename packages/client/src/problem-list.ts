@@ -11,12 +11,13 @@ export interface Health {
   readonly problems: readonly string[];
 }
 
+export function healthOf(problems: readonly string[]): Health {
+  return { isHealthy: problems.length === 0, problems };
+}
+
 type Describe = (now: Millis) => string | readonly string[];
 
-/**
- * Work is reported after this long without progress. Fetches normally return within 500 ms, and heartbeats within
- * seconds.
- */
+/** Work is reported after this long without progress, in addition to any wait that a setting prescribes. */
 export const unresponsiveAfterMs: Millis = 10_000;
 /** A failure that may never be retried is reported for only this long. */
 const finalFailureMs: Millis = 60_000;

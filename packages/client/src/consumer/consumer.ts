@@ -4,7 +4,7 @@ import { bindCallbacks } from '../async-context.ts';
 import { checkAtLeast, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hasCode, KafkaError } from '../kafka-error.ts';
-import type { Health } from '../problem-list.ts';
+import { healthOf, type Health } from '../problem-list.ts';
 import type { Producer } from '../producer/producer.ts';
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/transaction-manager.ts';
 import { checkComparableKeys, checkTypedTopic } from '../table/compacted-topic.ts';
@@ -569,7 +569,12 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   /** Like `Kafka.health`, but without the client's other consumers, workers and tables. */
   health(): Health {
-    return this.#runtime.health;
+    return healthOf([...this.#cluster.problems.all, ...this.ownProblems]);
+  }
+
+  /** @internal The problems that do not concern the whole client. */
+  get ownProblems(): string[] {
+    return this.#runtime.ownProblems;
   }
 
   /**

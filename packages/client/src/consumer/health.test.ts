@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { string } from '../serde/serde.ts';
 import { topic } from '../serde/topic.ts';
-import { blockedPartitions, healthOf } from './health.ts';
+import { blockedPartitions, problemsOf } from './health.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
 
 const fine = {
@@ -12,15 +12,15 @@ const fine = {
   searchingSince: undefined,
   missing: [],
   overdue: [],
-  shared: [],
+  maxFetchWaitMs: 0,
 };
 
 test('reports an unreachable cluster and missing topics', () => {
-  expect(healthOf({ ...fine, now: 9000, searchingSince: 0 }).isHealthy).toBe(true);
-  expect(healthOf({ ...fine, now: 20_000, searchingSince: 0 }).problems).toEqual([
+  expect(problemsOf({ ...fine, now: 9000, searchingSince: 0 })).toEqual([]);
+  expect(problemsOf({ ...fine, now: 20_000, searchingSince: 0 })).toEqual([
     'No response from any broker for 20 s: check the bootstrap addresses',
   ]);
-  expect(healthOf({ ...fine, missing: ['ordres'] }).problems).toEqual([
+  expect(problemsOf({ ...fine, missing: ['ordres'] })).toEqual([
     'Topic ordres does not exist; waiting for it to be created',
   ]);
 });
@@ -28,21 +28,18 @@ test('reports an unreachable cluster and missing topics', () => {
 test('reports an unresponsive coordinator and stalled fetches, but not paused partitions', () => {
   const buffers = [0, 1, 2].map((partition) => new PartitionBuffer(topic('orders', { value: string }), partition, 0));
   const [silent, fetched, paused] = buffers as [PartitionBuffer, PartitionBuffer, PartitionBuffer];
-  const group = { id: 'billing', lastResponseAt: 0 };
+  const group = { id: 'billing', session: { lastResponseAt: 0, heartbeatIntervalMs: 3000 } };
   paused.setPaused(true);
-  const healthAt = (now: number) => healthOf({ ...fine, now, buffers, group });
-  expect(healthAt(9000)).toEqual({ isHealthy: true, problems: [] });
+  const healthAt = (now: number) => problemsOf({ ...fine, now, buffers, group });
+  expect(healthAt(9000)).toEqual([]);
   fetched.fetch.onEndOffset(0);
   fetched.fetch.onResponse(15_000);
-  expect(healthAt(20_000)).toEqual({
-    isHealthy: false,
-    problems: [
-      'No response from the coordinator of group billing for 20 s',
-      `No fetch response for ${silent.name} for 20 s`,
-    ],
-  });
-  const failed = healthOf({ ...fine, failure: new Error('not authorized'), group });
-  expect(failed.problems).toEqual(['The consumer has stopped: not authorized']);
+  expect(healthAt(20_000)).toEqual([
+    'No response from the coordinator of group billing for 20 s',
+    `No fetch response for ${silent.name} for 20 s`,
+  ]);
+  const failed = problemsOf({ ...fine, failure: new Error('not authorized'), group });
+  expect(failed).toEqual(['The consumer has stopped: not authorized']);
 });
 
 test('a partition is blocked only while its last stable offset stays at one value below the high watermark', () => {
@@ -64,7 +61,7 @@ test('a partition is blocked only while its last stable offset stays at one valu
 test('reports why the fetches of a stalled partition fail', () => {
   const buffer = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
   buffer.fetch.onFailure(0, 'KAFKA_STORAGE_ERROR');
-  expect(healthOf({ ...fine, now: 20_000, buffers: [buffer] }).problems).toEqual([
+  expect(problemsOf({ ...fine, now: 20_000, buffers: [buffer] })).toEqual([
     'No fetch response for orders-0 for 20 s (last error: KAFKA_STORAGE_ERROR)',
   ]);
 });

@@ -15,7 +15,7 @@ import { Wakeup } from '../consumer/wakeup.ts';
 import { defaultCloseTimeoutMs } from '../consumer/options.ts';
 import { isCausedByClose, KafkaError } from '../kafka-error.ts';
 import { notify } from '../notify.ts';
-import { ProblemList, type Health } from '../problem-list.ts';
+import { healthOf, ProblemList, type Health } from '../problem-list.ts';
 import { traceMessage } from '../telemetry/tracing.ts';
 import type { PartitionLocks } from './core/partition-locks.ts';
 import { checkShareConsumerOptions, type ShareConsumerOptions, type ShareRunOptions } from './options.ts';
@@ -155,7 +155,12 @@ export class ShareConsumer<M extends ShareMessage<unknown, unknown> = ShareMessa
 
   /** Like `Kafka.health`, but without the client's other consumers, workers and tables. */
   health(): Health {
-    return this.#member?.health(this.#failure?.error, this.#problems.all) ?? { isHealthy: true, problems: [] };
+    return healthOf([...this.#cluster.problems.all, ...this.ownProblems]);
+  }
+
+  /** @internal The problems that do not concern the whole client. */
+  get ownProblems(): string[] {
+    return this.#member?.problems(this.#failure?.error, this.#problems.all) ?? [];
   }
 
   /**

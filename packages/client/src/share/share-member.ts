@@ -10,9 +10,8 @@ import { untilStalled } from '../cluster/close-timeout.ts';
 import { within } from '../cluster/retry-deadline.ts';
 import { ConsumerSession } from '../consumer/group/consumer-session.ts';
 import { assignmentOf, pairsOf, without, type Assignment } from '../consumer/core/assignment.ts';
-import { healthOf } from '../consumer/health.ts';
+import { problemsOf } from '../consumer/health.ts';
 import { hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
-import type { Health } from '../problem-list.ts';
 import { ShareFetcher, type ShareFetcherOptions } from './share-fetcher.ts';
 
 export interface ShareMemberOptions extends Omit<ShareFetcherOptions, 'memberId' | 'onFailure'> {
@@ -55,19 +54,19 @@ export class ShareMember {
     });
   }
 
-  health(failure: unknown, overdue: readonly string[]): Health {
-    const { cluster, groupId: id } = this.#options;
+  problems(failure: unknown, overdue: readonly string[]): string[] {
+    const { cluster, groupId: id, maxFetchWaitMs } = this.#options;
     const session = this.#session;
     const now = cluster.world.clock.monotonic();
-    return healthOf({
+    return problemsOf({
       now,
       failure,
-      group: session && { id, lastResponseAt: session.lastResponseAt },
+      group: session && { id, session },
       searchingSince: session === undefined ? this.#startedAt : undefined,
       missing: this.#missingTopics(),
       buffers: [],
       overdue: [...this.fetcher.problems(now), ...overdue],
-      shared: cluster.problems.all,
+      maxFetchWaitMs,
     });
   }
 

@@ -89,8 +89,8 @@ export class LogReader {
   }
 
   get problems(): readonly string[] {
-    const { health, buffers } = this.#runtime;
-    const problems = [...health.problems, ...blockedPartitions(buffers.all, unresponsiveAfterMs)];
+    const { ownProblems, buffers } = this.#runtime;
+    const problems = [...ownProblems, ...blockedPartitions(buffers.all, unresponsiveAfterMs)];
     return this.#invalid === undefined ? problems : [...problems, `Waiting for onInvalid to accept ${this.#invalid}`];
   }
 

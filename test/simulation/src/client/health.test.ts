@@ -204,3 +204,50 @@ test.each([
     expect(await watch(1)).toEqual(['']);
   });
 });
+
+const slowFetch = { maxFetchWaitMs: 15_000, minFetchBytes: 1_000_000 };
+const slowHeartbeat = { protocol: 'classic', heartbeatIntervalMs: 15_000, sessionTimeoutMs: 60_000 } as const;
+const subscription = { group: 'billing', topics: ['orders'] };
+
+test.each<[string, (kafka: Kafka) => Promise<{ run(handler: () => void): Promise<void> }>]>([
+  ['fetch wait', (kafka) => Promise.resolve(kafka.consumer({ ...subscription, ...slowFetch }))],
+  ['heartbeat interval', (kafka) => Promise.resolve(kafka.consumer({ ...subscription, ...slowHeartbeat }))],
+  [
+    'heartbeat interval that the coordinator sets',
+    async (kafka) => {
+      await kafka.admin.alterConfig({ group: 'billing' }, { 'consumer.heartbeat.interval.ms': 15_000 });
+      return kafka.consumer(subscription);
+    },
+  ],
+  [
+    'heartbeat interval of a share group',
+    async (kafka) => {
+      await kafka.admin.alterConfig({ group: 'billing' }, { 'share.heartbeat.interval.ms': 15_000 });
+      return kafka.shareConsumer(subscription);
+    },
+  ],
+])('a long %s is not reported, but an outage is', async (_, create) => {
+  const { cluster, kafka, watch, cut } = await start();
+  await cluster.run(async () => {
+    void (await create(kafka)).run(() => undefined);
+    expect((await watch(50)).join('')).toBe('');
+    cut();
+    expect((await watch(27)).at(-1)).toContain('No response from the coordinator');
+  });
+});
+
+test("a health check evaluates the client's problems once, however many parts the client has", async () => {
+  const { cluster, kafka } = await start();
+  await cluster.run(async () => {
+    await kafka
+      .queue('jobs')
+      .work(() => undefined)
+      .ready();
+    await kafka.table(topic('prices', { key: string }), { create: true });
+    void kafka.consumer(subscription).run(() => undefined);
+    void kafka.shareConsumer({ ...subscription, group: 'mailer' }).run(() => undefined);
+    let evaluations = 0;
+    kafka.cluster.problems.set('counted', () => `evaluation ${++evaluations}`);
+    expect([kafka.health().problems, evaluations]).toEqual([['evaluation 1'], 1]);
+  });
+});

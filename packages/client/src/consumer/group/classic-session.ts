@@ -17,6 +17,7 @@ const graceMs: Millis = 5000;
 const missingTopicPoll = { firstMs: 250, longestMs: 5000 };
 
 export class ClassicSession implements Session {
+  readonly heartbeatIntervalMs: Millis;
   readonly #host: SessionHost;
   readonly #channel: CoordinatorChannel;
   readonly #driver: Driver<ClassicMemberInput, ClassicMemberEffect>;
@@ -26,6 +27,7 @@ export class ClassicSession implements Session {
   #pollMs: Millis = missingTopicPoll.firstMs;
 
   constructor(host: SessionHost, options: ClassicSessionOptions) {
+    this.heartbeatIntervalMs = options.heartbeatIntervalMs;
     this.#host = host;
     this.#channel = new CoordinatorChannel(host);
     const { groupId, instanceId, rackId, rebalanceTimeoutMs, cluster } = host;

@@ -3,7 +3,7 @@
  * ConsumerMember state machine.
  */
 import { Driver, randomUuid, type Backoff, type Millis, type Uuid } from '@tidelog/base';
-import { ConsumerGroupHeartbeat, type ShareGroupHeartbeat } from '@tidelog/protocol';
+import { ConsumerGroupHeartbeat, ErrorCode, type ShareGroupHeartbeat } from '@tidelog/protocol';
 import { CoordinatorChannel, type Session, type SessionHost } from './coordinator-channel.ts';
 import { ConsumerMember, type ConsumerMemberEffect, type ConsumerMemberInput } from '../core/consumer-member.ts';
 
@@ -23,6 +23,7 @@ export class ConsumerSession implements Session {
   readonly #driver: Driver<ConsumerMemberInput, ConsumerMemberEffect>;
   #topics: readonly string[] = [];
   #isResolving = false;
+  #heartbeatIntervalMs: Millis = 0;
 
   constructor(host: SessionHost, options: HeartbeatOptions = {}) {
     const { api = ConsumerGroupHeartbeat, memberId, backoff = host.cluster.backoff } = options;
@@ -48,6 +49,10 @@ export class ConsumerSession implements Session {
 
   get lastResponseAt(): Millis {
     return this.#channel.lastResponseAt;
+  }
+
+  get heartbeatIntervalMs(): Millis {
+    return this.#heartbeatIntervalMs;
   }
 
   subscribe(topics: readonly string[]): void {
@@ -76,7 +81,10 @@ export class ConsumerSession implements Session {
     switch (effect.kind) {
       case 'heartbeat':
         return this.#channel.send(this.#api, effect.request, {
-          onResponse: (response) => driver.submit({ kind: 'heartbeatResponse', response }),
+          onResponse: (response) => {
+            if (response.errorCode === ErrorCode.NONE) this.#heartbeatIntervalMs = response.heartbeatIntervalMs;
+            driver.submit({ kind: 'heartbeatResponse', response });
+          },
           onNoResponse: () => driver.submit({ kind: 'noResponse' }),
         });
       case 'resolveTopicIds':

@@ -31,10 +31,15 @@ export interface SessionHost extends MemberIdentity {
   readonly onEnd: (error?: unknown) => void;
 }
 
-/** A consumer's group membership, independent of the group protocol. */
-export interface Session {
+export interface SessionProgress {
   /** When the coordinator last responded, or when the session started if it has not responded yet. */
   readonly lastResponseAt: Millis;
+  /** The time between two heartbeats. It is 0 until the coordinator has set it, unless the protocol is classic. */
+  readonly heartbeatIntervalMs: Millis;
+}
+
+/** A consumer's group membership, independent of the group protocol. */
+export interface Session extends SessionProgress {
   subscribe(topics: readonly string[]): void;
   /** Notifies the session of a metadata update. */
   refreshed(): void;

@@ -4,13 +4,12 @@
  *
  *   member ─(a handler is stuck)─▶ leaving ─▶ outside ─(no handler is stuck)─▶ member
  */
-import type { Millis } from '@tidelog/base';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaError } from '../../kafka-error.ts';
 import type { ConsumerGroupMetadata } from '../../producer/transaction-manager.ts';
 import { ClassicSession } from './classic-session.ts';
 import { ConsumerSession } from './consumer-session.ts';
-import type { Session, SessionHost } from './coordinator-channel.ts';
+import type { Session, SessionHost, SessionProgress } from './coordinator-channel.ts';
 import { cooperativeSticky } from '../core/assignors/sticky.ts';
 import type { Assignment } from '../core/assignment.ts';
 import type { HandlerCalls } from '../handlers/handler-calls.ts';
@@ -47,9 +46,9 @@ export class GroupMembership {
     return this.#metadata;
   }
 
-  /** When the coordinator last responded. Undefined while the consumer stays outside the group. */
-  get lastResponseAt(): Millis | undefined {
-    return this.#session?.lastResponseAt;
+  /** Undefined while the consumer stays outside the group. */
+  get session(): SessionProgress | undefined {
+    return this.#session;
   }
 
   /** Sends the current subscription to the coordinator. */

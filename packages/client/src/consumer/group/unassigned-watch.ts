@@ -51,7 +51,7 @@ export class UnassignedWatch {
   /** Call this every `unassignedCheckMs`. It sends requests only while the member has no partitions. */
   async check(): Promise<void> {
     const { cluster, groupId, options, buffers, membership } = this.#options;
-    if (buffers.all.length > 0 || membership.lastResponseAt === undefined) {
+    if (buffers.all.length > 0 || membership.session === undefined) {
       this.#checks = 0;
       this.#explainsAt = checksBeforeWarning;
       this.#isGroupAtEnd = false;
