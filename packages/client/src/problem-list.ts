@@ -20,7 +20,7 @@ type Describe = (now: Millis) => string | readonly string[];
 /** Work is reported after this long without progress, in addition to any wait that a setting prescribes. */
 export const unresponsiveAfterMs: Millis = 10_000;
 /** A failure that may never be retried is reported for only this long. */
-const finalFailureMs: Millis = 60_000;
+export const finalFailureMs: Millis = 60_000;
 const logCheckMs: Millis = 1000;
 
 /** Describes an action, such as "Sending to orders", that has made no progress for `unresponsiveAfterMs`. */

@@ -92,7 +92,7 @@ test('a retry is rejected if the receipt of its first attempt may have been over
   const forgotten = ReceiptValue.encode({ requestId: 9, duplicates: [], forgottenUpTo: broker.time.clock.wall() }, 0);
   for (const receipts of [core.addReceipts, core.alterReceipts])
     receipts.replay(0, forgotten.toBuffer(), { offset: 0, timestamp: 0 });
-  const unknown = { errorCode: ErrorCode.REQUEST_TIMED_OUT };
+  const unknown = { errorCode: ErrorCode.UNKNOWN_PRODUCER_ID };
   expect(await add(1, ['a'], { replace: true, retryAgeMs: 0 })).toMatchObject(unknown);
   await add(2, ['b'], { replace: true });
   expect(await alter('CANCEL', { requestId: 3, ids: ['b'], retryAgeMs: 0 })).toMatchObject(unknown);

@@ -336,8 +336,10 @@ const handleAlterQueue: Handle<typeof AlterQueue> = async (deps, request, contex
   return purge === undefined ? response : { ...response, hasMore: purge.ids.length > 0, logEnd };
 };
 
+/** As for a producer whose state is gone, the error is not retriable: a later retry would only be older. */
 function unknownOutcome(): ProtocolError {
-  return new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'the leader cannot tell whether the first attempt took effect');
+  const detail = 'the leader cannot tell whether the first attempt took effect';
+  return new ProtocolError(ErrorCode.UNKNOWN_PRODUCER_ID, detail);
 }
 
 async function findPurged(

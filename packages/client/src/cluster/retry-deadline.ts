@@ -37,6 +37,11 @@ export class RetryDeadline {
     return this.#lastFailure;
   }
 
+  /** @internal Returns true if the error is the reason for which the caller has aborted the signal. */
+  isCanceledBy(error: unknown): boolean {
+    return this.signal?.aborted === true && error === this.signal.reason;
+  }
+
   /** Records a failed attempt. The last failure becomes the `cause` of the `TIMED_OUT` error. */
   recordFailure(failure: unknown): void {
     this.#failures++;

@@ -30,6 +30,22 @@ const isApplicationHeader = (key: string): boolean => key !== jobHeaderName && k
 
 export const toBytes = (value: Bytes): Uint8Array | null => (typeof value === 'string' ? Buffer.from(value) : value);
 
+export interface JobRecord extends RecordInput {
+  readonly headers: ReturnType<typeof recordHeadersOf>;
+}
+
+/** Converts serialized values, synchronously unless a serializer is asynchronous. */
+export function whenSerialized<Result>(
+  values: readonly (Bytes | Promise<Bytes>)[],
+  convert: (serialized: readonly Bytes[]) => Result,
+): Result | Promise<Result> {
+  if (!values.some((bytes) => bytes instanceof Promise)) return convert(values as Bytes[]);
+  const converted = Promise.all(values.map((bytes) => Promise.resolve(bytes))).then(convert);
+  // A call that waits for earlier ones receives the failure later, or not at all if it times out.
+  converted.catch(() => undefined);
+  return converted;
+}
+
 /** Returns the application's headers, followed by those for the options that the job or its queue sets. */
 export function recordHeadersOf(
   options: JobOptions & Delay,
@@ -97,4 +113,11 @@ export function withRecords<Entry extends { readonly offset: number }>(response:
     cursor.offset = job.offset;
     return [job, new BatchRecord(cursor)];
   });
+}
+
+/** The caller may reuse its buffers as soon as `add` has returned. */
+export function copyOf<Job extends RecordInput>(record: Job): Job {
+  const copy = (bytes: Uint8Array | null): Buffer | null => bytes && Buffer.from(bytes);
+  const headers = record.headers?.map(({ key, value }) => ({ key, value: copy(value) })) ?? [];
+  return { ...record, value: copy(record.value), headers };
 }

@@ -1,4 +1,5 @@
 /** Sends requests to the leader of a queue, and creates the queue if it is missing. */
+import type { Millis } from '@tidelog/base';
 import type { RequestFor } from '@tidelog/net';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Admin } from '../admin/admin.ts';
@@ -6,7 +7,7 @@ import { settle } from '../admin/items.ts';
 import { deleteTopicById } from '../admin/topics.ts';
 import type { CallOptions } from '../call-options.ts';
 import type { Cluster, RequestOnceOptions, RequestOptions } from '../cluster/cluster.ts';
-import { within } from '../cluster/retry-deadline.ts';
+import { within, type RetryDeadline } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { explainUnsupported, listQueues, type QueueCreator } from './queue-creator.ts';
@@ -18,16 +19,49 @@ interface QueueLeaderHost {
 }
 
 interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry' | 'onUploadProgress'> {
+  /** The deadline of a call that has begun earlier. It replaces `timeoutMs` and `signal`. */
+  readonly deadline?: RetryDeadline;
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly create?: boolean;
   /** Called before a retry. The failed attempt may have taken effect. */
   readonly onRetry?: (failure: unknown) => void;
 }
 
+/** Sends a request until it has an outcome, and passes each failed attempt to `onRetry`. */
+export type Send<Result> = (onRetry: (failure: unknown) => void) => Promise<Result>;
+
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
 
 /** Returns the random ID by which the leader recognizes the retries of a request. */
 export const nextRequestId = ({ world }: Cluster): number => 1 + Math.floor(world.random.next() * 2 ** 52);
+
+/** The `retryAgeMs` of a request that cannot have taken effect yet. */
+export const noRetryAge = -1;
+/** The leader returns these errors before it applies a request. */
+const rejections = ['CONCURRENT_TRANSACTIONS', 'OPERATION_NOT_ATTEMPTED', 'THROTTLING_QUOTA_EXCEEDED'] as const;
+
+/** Tracks the attempts of one request that may have taken effect. Those that were never sent have not. */
+export class SentAttempts {
+  readonly #cluster: Cluster;
+  #count = 0;
+  #firstAt: Millis = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Call it when an attempt is written to a connection. Returns its `retryAgeMs`. */
+  onSend(): Millis {
+    const now = this.#cluster.world.clock.monotonic();
+    if (this.#count++ > 0) return Math.ceil(now - this.#firstAt);
+    this.#firstAt = now;
+    return noRetryAge;
+  }
+
+  onFailure(failure: unknown): void {
+    if (this.#count === 1 && rejections.some((code) => hasCode(failure, code))) this.#count = 0;
+  }
+}
 
 export class QueueLeader {
   readonly #admin: Admin;
@@ -62,8 +96,8 @@ export class QueueLeader {
 
   /** Sends a request, and retries temporary errors until the timeout. */
   async send<A extends Api>(api: A, request: RequestFor<A>, options: SendOptions): Promise<ResponseOf<A>> {
-    const { signal, purpose, create = false } = options;
-    const deadline = this.cluster.retryDeadline(options);
+    const { purpose, create = false, deadline = this.cluster.retryDeadline(options) } = options;
+    const { signal } = deadline;
     let { onUploadProgress } = options;
     for (let hasCreated = false; ;) {
       try {
@@ -72,6 +106,7 @@ export class QueueLeader {
         const sent = this.sendOnce(api, request, { signal, purpose, totalTimeoutMs, onUploadProgress });
         return await within(this.cluster.world, deadline.remainingMs, sent);
       } catch (error) {
+        if (hasCode(error, 'UNKNOWN_PRODUCER_ID')) throw this.#unknownOutcome(api, error);
         if (!isRetriableError(error) || (isMissingQueue(error) && !create)) throw error;
         const failure = isMissingQueue(error) ? this.#stillCreating() : error;
         deadline.recordFailure(failure);
@@ -102,6 +137,12 @@ export class QueueLeader {
     if (!(await listQueues(cluster, options)).includes(name) || topicId === undefined) return;
     await deleteTopicById(cluster, { name, topicId }, options);
     cluster.invalidate(routeTo.leader(name, 0));
+  }
+
+  /** The leader may have overwritten the request's receipt, so no further retry can succeed. */
+  #unknownOutcome(api: Api, cause: unknown): KafkaError {
+    const text = `${api.name} for queue ${this.name} got no response, and may or may not have taken effect`;
+    return new KafkaError('TIMED_OUT', `${text}: the leader no longer remembers it`, { cause });
   }
 
   /** Replaces the usual error for a missing topic, whose advice is about names and permissions. */

@@ -1,6 +1,6 @@
 import { AddJobs, AlterQueue, ErrorCode, maxJobsPerRequest, recordsOf, type ResponseInputOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { ScriptedBroker, settle } from '../testing/scripted-broker.ts';
+import { Metadata, ScriptedBroker, settle } from '../testing/scripted-broker.ts';
 
 /** The leader gives the first AddJobs requests these responses, and accepts all jobs of the others. */
 async function start(...responses: Partial<ResponseInputOf<typeof AddJobs>>[]) {
@@ -91,4 +91,15 @@ test('a waiting replacement is sent if the one that has superseded it fails', as
   const results = await Promise.allSettled([1, 2, 3].map((value) => queue.add(value, { id: 'a', replace: true })));
   expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected']);
   expect(broker.writes).toEqual(['AddJobs 1', 'AddJobs 3', 'AddJobs 2']);
+});
+
+test.each<[string, typeof AddJobs | typeof AlterQueue, (queue: Queue) => Promise<unknown>]>([
+  ['a replacement', AddJobs, (queue) => queue.add(1, { id: 'a', replace: true })],
+  ['a cancellation', AlterQueue, (queue) => queue.cancel('a')],
+])('%s is a retry only if an attempt may have taken effect, and fails once that is unknown', async (_, api, send) => {
+  const { broker, queue } = await start();
+  broker.failNext(Metadata, ErrorCode.LEADER_NOT_AVAILABLE);
+  broker.failNext(api, ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.REQUEST_TIMED_OUT, ErrorCode.UNKNOWN_PRODUCER_ID);
+  await expect(send(queue)).rejects.toMatchObject({ code: 'TIMED_OUT', cause: { code: 'UNKNOWN_PRODUCER_ID' } });
+  expect(broker.requestsOf(api)).toMatchObject([{ retryAgeMs: -1 }, { retryAgeMs: -1 }, { retryAgeMs: positive() }]);
 });

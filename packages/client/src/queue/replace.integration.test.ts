@@ -65,7 +65,7 @@ test.concurrent("a retry does not undo another client's replacement, even if its
   expect(await retryLate()).toBe(ErrorCode.NONE);
   // The budget is used up, so the leader keeps only 256 receipts.
   for (let count = 0; count < 256; count++) await other.queue('jobs').add('duplicate', { id: 'a' });
-  expect(await retryLate()).toBe(ErrorCode.REQUEST_TIMED_OUT);
+  expect(await retryLate()).toBe(ErrorCode.UNKNOWN_PRODUCER_ID);
   expect(await other.queue('jobs').get('a')).toMatchObject({ value: 'second' });
 });
 

@@ -80,7 +80,8 @@ test.for(['once', 'retried'])('each call gets its own result and error, if the r
   const outcomes = await Promise.all(calls.map(outcomeOf));
   expect(outcomes).toEqual(['added', 'MESSAGE_TOO_LARGE', 'duplicate', 'added', 'INVALID_RECORD', 'duplicate']);
   expect(await valuesOf(queue)).toEqual(['old', 'generated', 'new']);
-  expect(new Set(client.sent.map(({ requestId }) => requestId)).size).toBe(1);
+  // The last call waits for the earlier one with its ID, and the others share a request.
+  expect(new Set(client.sent.map(({ requestId }) => requestId)).size).toBe(2);
 });
 
 test('a late attempt adds neither a finished job nor one that was rejected', async () => {

@@ -4,18 +4,18 @@
  * Each caller keeps its own result, error, timeout and signal. A retry has the same request ID and the same records, so
  * that the leader recognizes it. It only marks the jobs of the callers that have stopped waiting as withdrawn.
  */
-import { Chunks, Deadlines, getOrCreate, must } from '@tidelog/base';
+import { Chunks, getOrCreate, must, type Deadlines } from '@tidelog/base';
 import { AddJobs, buildBatch, maxSizeOfRecord, type RecordInput, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
 import { brokerError, hasCode } from '../kafka-error.ts';
-import { requestsOf } from './job-records.ts';
-import { nextRequestId, type QueueLeader } from './queue-leader.ts';
+import { copyOf, requestsOf } from './job-records.ts';
+import { nextRequestId, noRetryAge, SentAttempts, type QueueLeader } from './queue-leader.ts';
+import type { RequestMonitor } from './request-monitor.ts';
 
 interface SharedAddsHost {
   readonly cluster: Cluster;
-  readonly onProgress: () => void;
-  monitor<T>(queue: string, send: (onRetry: (failure: unknown) => void) => Promise<T>): Promise<T>;
+  readonly monitor: RequestMonitor;
 }
 
 /** The indexes of the duplicates among a call's jobs. */
@@ -43,9 +43,9 @@ export class SharedAdds {
   /** The calls of this event loop iteration, by queue. */
   readonly #unsent = new Map<string, Call[]>();
 
-  constructor(host: SharedAddsHost) {
+  constructor(host: SharedAddsHost, deadlines: Deadlines) {
     this.#host = host;
-    this.#deadlines = new Deadlines(host.cluster.world);
+    this.#deadlines = deadlines;
   }
 
   add(add: SingleAdd): Promise<Duplicates> {
@@ -100,8 +100,12 @@ class SharedRequest {
 
   /** Settles all calls, and never rejects. */
   async send(): Promise<void> {
+    const action = `Adding jobs to queue ${this.#leader.name}`;
+    const isCanceled = (error: unknown): boolean => this.#calls.some(({ deadline }) => deadline.isCanceledBy(error));
     try {
-      await this.#host.monitor(this.#leader.name, async (onRetry) => this.#onResponse(await this.#request(onRetry)));
+      await this.#host.monitor.run({ action, isCanceled }, async (onRetry) =>
+        this.#onResponse(await this.#request(onRetry)),
+      );
     } catch (error) {
       for (const call of this.#waiting.keys()) {
         this.#remove(call);
@@ -111,18 +115,19 @@ class SharedRequest {
   }
 
   async #request(reportFailure: (failure: unknown) => void): Promise<ResponseOf<typeof AddJobs>> {
-    const { cluster, onProgress } = this.#host;
+    const { cluster } = this.#host;
+    const { onProgress } = this.#host.monitor;
     const calls = this.#calls;
     const records = Chunks.of(buildBatch({ records: calls.map(({ record }) => record) }));
     const request = { queue: this.#leader.name, requestId: nextRequestId(cluster), records, isShared: true };
     const hasCustomIds = calls.some(({ hasCustomId }) => hasCustomId);
-    let isRetry = false;
+    const attempts = new SentAttempts(cluster);
     const build = () => {
+      const isRetry = attempts.onSend() !== noRetryAge;
       const withdrawn = calls.flatMap((call, index) => (this.#waiting.has(call) ? [] : index));
       return { ...request, isRetry: isRetry && hasCustomIds, withdrawn };
     };
     const onRetry = (failure: unknown): void => {
-      isRetry = true;
       for (const { deadline } of this.#waiting.keys()) deadline.recordFailure(failure);
       reportFailure(failure);
     };
@@ -176,11 +181,4 @@ class SharedRequest {
 
 function sendAlone(call: Call): void {
   call.result.resolve(call.sendAlone(call.record));
-}
-
-/** The caller may reuse its buffers as soon as `add` has returned. */
-function copyOf(record: RecordInput): RecordInput {
-  const copy = (bytes: Uint8Array | null): Buffer | null => bytes && Buffer.from(bytes);
-  const headers = record.headers?.map(({ key, value }) => ({ key, value: copy(value) })) ?? [];
-  return { ...record, value: copy(record.value), headers };
 }

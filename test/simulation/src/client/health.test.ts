@@ -1,5 +1,5 @@
 /** Tests `kafka.health()` with blocked writes, and with honest load that must not be reported. */
-import { string, topic, type Kafka } from '@tidelog/client';
+import { string, topic, type Kafka, type Queue } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { LinkedCluster } from '../efficiency/linked-cluster.ts';
@@ -71,6 +71,11 @@ const calls: Record<string, Call> = {
     cut();
     return retry(() => kafka.queue('jobs').add(1, { timeoutMs: 2000 }));
   },
+  'Scheduling jobs in queue jobs has been blocked': (kafka, cut) => {
+    cut();
+    return kafka.queue('jobs').schedule('tick', 1, { everyMs: 60_000 });
+  },
+  'Changing queue jobs has been blocked': (kafka, cut) => (cut(), kafka.queue('jobs').cancel('a')),
   'The begin of a transaction of shop': (kafka, cut) => {
     cut();
     return kafka.producer({ transactionalId: 'shop' }).transaction(() => undefined);
@@ -249,5 +254,37 @@ test("a health check evaluates the client's problems once, however many parts th
     let evaluations = 0;
     kafka.cluster.problems.set('counted', () => `evaluation ${++evaluations}`);
     expect([kafka.health().problems, evaluations]).toEqual([['evaluation 1'], 1]);
+  });
+});
+
+test.each<[string, (queue: Queue, signal: AbortSignal) => Promise<unknown>]>([
+  ['add', (queue, signal) => queue.add(1, { signal })],
+  ['shared adds', (queue, signal) => Promise.all([queue.add(1, { signal }), queue.add(2, { signal })])],
+  ['replace', (queue, signal) => queue.add(1, { id: 'a', replace: true, signal })],
+  ['cancel', (queue, signal) => queue.cancel('a', { signal })],
+])('a canceled call neither counts as a failure nor clears a problem: %s', async (_, call) => {
+  const { cluster, kafka, watch, cut, heal } = await start();
+  const queue = kafka.queue('jobs');
+  const cancelAfter = async (ms: number): Promise<void> => {
+    const controller = new AbortController();
+    const rejected = expect(call(queue, controller.signal)).rejects.toBe('canceled');
+    if (ms > 0) await cluster.sleep(ms);
+    controller.abort('canceled');
+    await rejected;
+  };
+  await cluster.run(async () => {
+    for (let count = 0; count < 3; count++) {
+      await cancelAfter(0);
+      expect((await watch(11)).join('')).toBe('');
+    }
+    cut();
+    for (let count = 0; count < 3; count++) await cancelAfter(4000);
+    for (const problems of await watch(5)) expect(problems).toMatch(/^[^;]* queue jobs has been blocked[^;]*$/);
+    heal();
+    await call(queue, new AbortController().signal);
+    expect(kafka.health().problems).toEqual([]);
+    cut();
+    await cancelAfter(11_000);
+    expect((await watch(62)).at(-1)).toBe('');
   });
 });

@@ -244,7 +244,7 @@ async function timeOfReads(value: string, read: (queue: Queue) => Promise<unknow
   const { cluster, kafka, timeOf } = await start();
   const queue = kafka.queue('jobs', { replicationFactor: 3 });
   await cluster.run(() => queue.add(value, { id: 'job' }));
-  return await timeOf(() => Promise.all(range(20).flatMap(() => [queue.reschedule('job'), read(queue)])));
+  return await timeOf(() => Promise.all(range(20).flatMap((index) => [queue.reschedule(`${index}`), read(queue)])));
 }
 
 test('lookups of jobs share their round trips', async () => {

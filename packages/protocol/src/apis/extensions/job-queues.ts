@@ -84,7 +84,7 @@ export const AddJobs = api('AddJobs', {
     previousRequestId: int64({ default: 0, tag: 0 }),
     // Each job replaces an unfinished one with its ID. If that one is running, the new job waits for the run to end.
     replace: boolean({ default: false, tag: 1 }),
-    // In a retry with `replace`, the time since the first attempt.
+    // In a retry with `replace`, the time since the first attempt, as in AlterQueue.
     retryAgeMs: int32({ default: -1, tag: 2 }),
     // The jobs belong to different callers, so one job's error does not reject the others. Excludes `replace`.
     isShared: boolean({ default: false, tag: 3 }),
@@ -258,7 +258,7 @@ export const AlterQueue = api('AlterQueue', {
     action: int8(),
     // A random number. A request with the ID of a recent one changes nothing and gets the same response.
     requestId: int64({ default: 0 }),
-    // In a retry, the time since the first attempt.
+    // In a retry, the time since the first attempt. The error is UNKNOWN_PRODUCER_ID if the leader may have forgotten it.
     retryAgeMs: int32({ default: -1 }),
     // The jobs or schedules. Without IDs, REDRIVE applies to the oldest `maxJobs` jobs.
     ids: array(string(), { nullable: true, default: null }),

@@ -1,0 +1,142 @@
+/** Tests bursts of queue calls that exceed the client's window and the leader's receipts. */
+import { SeededRandom } from '@tidelog/base';
+import { bytes, type Queue, type RequestEvent } from '@tidelog/client';
+import { expect, test } from 'vitest';
+import { LinkedCluster } from '../efficiency/linked-cluster.ts';
+
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const replaceAll = (queue: Queue, count: number) =>
+  Promise.all(range(count).map((index) => queue.add(index, { id: `${index}`, replace: true })));
+
+function start(overrides: Record<string, string> = {}) {
+  const cluster = new LinkedCluster(1, {
+    'transaction.state.log.replication.factor': '1',
+    'transaction.state.log.min.isr': '1',
+    ...overrides,
+  });
+  const requests = { inFlight: 0, most: 0 };
+  const isChange = ({ api }: RequestEvent): boolean => api.name === 'AddJobs' || api.name === 'AlterQueue';
+  const requestListener = {
+    onQueued(event: RequestEvent) {
+      if (isChange(event)) requests.most = Math.max(requests.most, ++requests.inFlight);
+    },
+    onCompleted: (event: RequestEvent) => void (requests.inFlight -= Number(isChange(event))),
+  };
+  const kafka = cluster.client('application', { requestListener });
+  return { cluster, kafka, queue: kafka.queue('jobs'), requests, link: cluster.sim.network.link('application', 'n1') };
+}
+
+test('a burst on a new queue succeeds although the leader keeps only 256 receipts', async () => {
+  const { cluster, queue, requests } = start({ 'max.state.bytes': 'job_queues:4000' });
+  await cluster.run(async () => {
+    await Promise.all(
+      range(1000).map((index) => (index % 2 === 0 ? queue.pause() : queue.setLimits({ concurrency: index }))),
+    );
+    expect(requests.most).toBe(200);
+  });
+});
+
+test('the calls for one ID take effect in call order behind a burst', async () => {
+  const { cluster, queue } = start();
+  const random = new SeededRandom(1);
+  await cluster.run(async () => {
+    const burst = replaceAll(queue, 500);
+    const model = new Map<string, number>();
+    const expected: unknown[] = [];
+    const calls = range(300).map((value) => {
+      const id = `job-${random.below(30)}`;
+      const exists = model.has(id);
+      const method = random.below(3);
+      if (method === 0) {
+        model.delete(id);
+        expected.push(exists ? 'waiting' : undefined);
+        return queue.cancel(id);
+      }
+      const replace = method === 1;
+      if (replace || !exists) model.set(id, value);
+      expected.push({ id, isDuplicate: exists && !replace });
+      return queue.add(value, { id, replace });
+    });
+    expect(await Promise.all(calls)).toEqual(expected);
+    await burst;
+    const ids = range(30).map((index) => `job-${index}`);
+    const values = await Promise.all(ids.map(async (id) => (await queue.get(id))?.value));
+    expect(values).toEqual(ids.map((id) => model.get(id)));
+  });
+});
+
+test('a waiting call keeps its timeout, its signal and the value that it was given', async () => {
+  const { cluster, kafka, queue, link } = start();
+  await cluster.run(async () => {
+    await queue.setUp();
+    link.cut();
+    const burst = replaceAll(queue, 300);
+    const controller = new AbortController();
+    const leaving = [{ timeoutMs: 1000 }, { signal: controller.signal }].flatMap((options) => [
+      queue.cancel('0', options),
+      queue.add(0, { id: 'withdrawn', replace: true, ...options }),
+    ]);
+    const value = Buffer.from('"given"');
+    const kept = Promise.all([queue.cancel('kept'), kafka.queue('jobs', { value: bytes }).add(value, { id: 'kept' })]);
+    value.fill(0);
+    controller.abort('canceled');
+    const timedOut = { reason: { code: 'TIMED_OUT' } };
+    const canceled = { reason: 'canceled' };
+    expect(await Promise.allSettled(leaving)).toMatchObject([timedOut, timedOut, canceled, canceled]);
+    link.heal();
+    await Promise.all([burst, kept]);
+    const jobs = await Promise.all(['0', 'withdrawn', 'kept'].map((id) => queue.get(id)));
+    expect(jobs.map((job) => job?.value)).toEqual([0, undefined, 'given']);
+  });
+});
+
+test('calls that wait for a transaction do not block the calls for other jobs', async () => {
+  const { cluster, kafka, queue } = start();
+  await cluster.run(async () => {
+    await queue.setUp();
+    const jobs = range(250).map((value) => ({ key: `${value}`, value: '0' }));
+    const { replaced } = await kafka.producer({ transactionalId: 'shop' }).transaction(async (transaction) => {
+      await transaction.send('jobs', jobs);
+      const calls = { replaced: replaceAll(queue, jobs.length) };
+      await queue.add(0, { id: 'other', replace: true, timeoutMs: 5000 });
+      return calls;
+    });
+    expect(await replaced).toHaveLength(jobs.length);
+  });
+});
+
+test('waiting calls do not overtake those that retry after a restart', async () => {
+  const { cluster, queue } = start();
+  cluster.shape('application', 'n1', { rttMs: 20, mbitPerSecond: 1000 });
+  await cluster.run(async () => {
+    await queue.setUp();
+    const ended: number[] = [];
+    const calls = range(1000).map((index) => queue.cancel(`${index}`).then(() => ended.push(index)));
+    await calls[250];
+    cluster.sim.nodes[0]?.kill();
+    await cluster.sleep(5000);
+    cluster.sim.nodes[0]?.start();
+    await Promise.all(calls);
+    expect(Math.max(...ended.map((index, position) => position - index))).toBeLessThan(200);
+  });
+});
+
+test('close sends the waiting calls while they progress, and rejects them when they stall', async () => {
+  const { cluster, kafka, queue, link } = start();
+  cluster.shape('application', 'n1', { rttMs: 300, mbitPerSecond: 1000 });
+  await cluster.run(async () => {
+    await queue.setUp();
+    const calls = range(100).flatMap(() => [
+      queue.add(0, { id: 'a', timeoutMs: 1e6 }),
+      queue.cancel('a', { timeoutMs: 1e6 }),
+    ]);
+    const outcomes = Promise.allSettled(calls);
+    const closed = kafka.close();
+    // This takes 30 seconds, which is longer than close waits without progress.
+    await calls[99];
+    link.cut();
+    const rest = (await outcomes).slice(101);
+    expect(rest).toMatchObject(rest.map(() => ({ reason: { code: 'CLOSED' } })));
+    await closed;
+  });
+});
