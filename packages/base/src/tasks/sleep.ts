@@ -1,4 +1,5 @@
 import type { Millis, World } from '../world/world.ts';
+import { onAbort } from './on-abort.ts';
 
 /**
  * Resolves after `ms` milliseconds. If the signal aborts first, cancels the timer and rejects with the signal's reason.
@@ -7,13 +8,12 @@ import type { Millis, World } from '../world/world.ts';
 export function sleep({ timers }: Pick<World, 'timers'>, ms: Millis, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
-    const onAbort = (): void => {
+    const stopListening = onAbort(signal, () => {
       timer.cancel();
       reject(signal?.reason);
-    };
-    signal?.addEventListener('abort', onAbort, { once: true });
+    });
     const timer = timers.after(ms, () => {
-      signal?.removeEventListener('abort', onAbort);
+      stopListening();
       resolve();
     });
   });

@@ -1,5 +1,5 @@
 /** Timeouts, cancellation and retry backoff. */
-import { backoffMs, sleep, type Backoff, type Millis, type World } from '@tidelog/base';
+import { backoffMs, onAbort, sleep, type Backoff, type Millis, type World } from '@tidelog/base';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 
 export interface RetryDeadlineOptions {
@@ -84,13 +84,12 @@ export class RetryDeadline {
 export async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return await promise;
   const { promise: aborted, reject } = Promise.withResolvers<never>();
-  const onAbort = (): void => reject(signal.reason);
-  if (signal.aborted) onAbort();
-  else signal.addEventListener('abort', onAbort, { once: true });
+  if (signal.aborted) reject(signal.reason);
+  const stopListening = onAbort(signal, () => reject(signal.reason));
   try {
     return await Promise.race([promise, aborted]);
   } finally {
-    signal.removeEventListener('abort', onAbort);
+    stopListening();
   }
 }
 

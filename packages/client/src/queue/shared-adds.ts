@@ -4,7 +4,7 @@
  * Each caller keeps its own result, error, timeout and signal. A retry has the same request ID and the same records, so
  * that the leader recognizes it. It only marks the jobs of the callers that have stopped waiting as withdrawn.
  */
-import { Chunks, getOrCreate, must, type Deadlines } from '@tidelog/base';
+import { Chunks, getOrCreate, must, onAbort, type Deadlines } from '@tidelog/base';
 import { AddJobs, buildBatch, maxSizeOfRecord, type RecordInput, type ResponseOf } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
@@ -88,11 +88,10 @@ class SharedRequest {
     for (const call of calls) {
       const { signal, remainingMs } = call.deadline;
       const timeout = deadlines.after(remainingMs, () => this.#withdraw(call, this.#timedOut(call)));
-      const onAbort = (): void => this.#withdraw(call, signal?.reason);
-      signal?.addEventListener('abort', onAbort);
+      const stopListening = onAbort(signal, () => this.#withdraw(call, signal?.reason));
       this.#waiting.set(call, () => {
         deadlines.cancel(timeout);
-        signal?.removeEventListener('abort', onAbort);
+        stopListening();
       });
     }
     for (const call of calls) if (call.deadline.signal?.aborted) this.#withdraw(call, call.deadline.signal.reason);

@@ -1,6 +1,6 @@
 /** A queue call that waits for earlier calls. It keeps its own timeout, signal and async context meanwhile. */
 import { AsyncResource } from 'node:async_hooks';
-import type { Deadlines } from '@tidelog/base';
+import { onAbort, type Deadlines } from '@tidelog/base';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
 
 interface WaitingCallOptions<Result> {
@@ -29,11 +29,10 @@ export class WaitingCall<Result = unknown> {
       onWithdrawn();
     };
     const timeout = deadlines.after(remainingMs, () => withdraw(deadline.timedOut(`Waiting for ${awaited}`)));
-    const onAbort = (): void => withdraw(signal?.reason);
-    signal?.addEventListener('abort', onAbort);
+    const stopListening = onAbort(signal, () => withdraw(signal?.reason));
     this.#stopWatching = () => {
       deadlines.cancel(timeout);
-      signal?.removeEventListener('abort', onAbort);
+      stopListening();
     };
   }
 
