@@ -212,8 +212,9 @@ export class Admin {
    * copied. During a move, `describeLogDirs` lists a future replica in the destination. To cancel a move, request the
    * replica's current directory.
    *
-   * @throws {ItemsFailedError} `LOG_DIR_NOT_FOUND`, `REPLICA_NOT_AVAILABLE`, `KAFKA_STORAGE_ERROR`, or
-   * `INVALID_REPLICA_ASSIGNMENT` for a cordoned directory, by `<topic>-<partition>-<broker ID>`.
+   * @throws {ItemsFailedError} `LOG_DIR_NOT_FOUND`, `REPLICA_NOT_AVAILABLE`, `KAFKA_STORAGE_ERROR`,
+   * `UNKNOWN_TOPIC_OR_PARTITION`, or `INVALID_REPLICA_ASSIGNMENT` for a cordoned directory, by
+   * `<topic>-<partition>-<broker ID>`.
    * @example
    * ```ts
    * await kafka.admin.alterReplicaLogDirs([{ topic: 'orders', partition: 0, brokerId: 1, path: '/data/disk2' }]);
@@ -615,7 +616,8 @@ export class Admin {
    * Writes an abort marker to one partition. Use it only for a hanging transaction, which no coordinator knows about.
    * For any other transaction use {@link fenceProducers}, which aborts it in all its partitions.
    *
-   * @throws {KafkaError} `INVALID_PRODUCER_EPOCH` or `TRANSACTION_COORDINATOR_FENCED` if an epoch is outdated.
+   * @throws {KafkaError} `INVALID_PRODUCER_EPOCH` or `TRANSACTION_COORDINATOR_FENCED` if an epoch is outdated, or
+   * `UNKNOWN_TOPIC_OR_PARTITION`.
    * @example
    * ```ts
    * const [producer] = (await admin.describeProducers({ orders: [0] })).orders[0];

@@ -187,6 +187,7 @@ export async function abortTransaction(
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
   };
+  await cluster.topicMetadata(topic, options);
   const response = await cluster.request(leaderOf(spec), WriteTxnMarkers, { markers: [marker] }, options);
   const errorCode = response.markers[0]?.topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
   throwIfError(`Cannot abort the transaction in ${partitionName(spec)}`, errorCode);
