@@ -95,6 +95,8 @@ test('a client evicts the coordinators and topic errors that it no longer uses',
   const { cluster } = kafka;
   await kafka.admin.committedOffsets('once');
   const cached = await cluster.findCoordinator('once');
+  cluster.metadata.invalidate('deleted');
+  await expect.poll(() => cluster.metadata.isStale('deleted'), patiently).toBe(false);
   await cluster.metadata.refresh(['missing']);
   // A pattern subscription fetches all topics this often.
   const errorOfTopic = () => cluster.metadata.refreshAll().then(() => cluster.metadata.image.errorOf('missing'));

@@ -21,6 +21,8 @@ type Describe = (now: Millis) => string | readonly string[];
 export const unresponsiveAfterMs: Millis = 10_000;
 /** A failure that may never be retried is reported for only this long. */
 export const finalFailureMs: Millis = 60_000;
+/** Actions name topics and queues, and one that was deleted never succeeds again. */
+const maxUnreportedFailures = 1000;
 const logCheckMs: Millis = 1000;
 
 /** Describes an action, such as "Sending to orders", that has made no progress for `unresponsiveAfterMs`. */
@@ -30,6 +32,7 @@ export function blockedText(action: string, reason: unknown = 'no response'): st
 
 interface Failures {
   readonly firstAt: Millis;
+  readonly lastAt: Millis;
   readonly count: number;
   readonly onlyRecord: string | undefined;
 }
@@ -38,6 +41,7 @@ export class ProblemList {
   readonly #world: World;
   readonly #logger: Logger;
   readonly #entries = new Map<unknown, Describe>();
+  /** By action, in the order of their last failure. */
   readonly #failures = new Map<string, Failures>();
   /** The keys of `watch`, and whether each has a problem that was logged. */
   readonly #watched = new Map<unknown, { isLogged: boolean }>();
@@ -109,7 +113,9 @@ export class ProblemList {
     const { firstAt } = earlier;
     const count = earlier.count + 1;
     const onlyRecord = earlier.onlyRecord === record ? record : undefined;
-    this.#failures.set(action, { firstAt, count, onlyRecord });
+    this.#failures.delete(action);
+    this.#failures.set(action, { firstAt, lastAt: now, count, onlyRecord });
+    this.#forgetOldFailures(now);
     if (now - firstAt < unresponsiveAfterMs) return;
     const until = onlyRecord === undefined ? Infinity : now + finalFailureMs;
     const howOften = count === 1 ? '' : ` ${count} times in a row`;
@@ -119,6 +125,14 @@ export class ProblemList {
   /** Only a success ends a series of failures, because any amount of time can pass between two attempts. */
   onSucceeded(action: string): void {
     if (this.#failures.delete(action)) this.delete(action);
+  }
+
+  #forgetOldFailures(now: Millis): void {
+    for (const [action, { lastAt }] of this.#failures) {
+      if (this.#failures.size <= maxUnreportedFailures || now - lastAt < finalFailureMs) return;
+      this.#failures.delete(action);
+      this.delete(action);
+    }
   }
 
   #scheduleLog(): void {

@@ -151,6 +151,7 @@ export class MetadataCache {
     this.#timer = this.#options.world.timers.after(this.#options.maxAgeMs, () => {
       this.#timer = undefined;
       this.image.retain((name) => this.#used.has(name) || (this.#usesAll && this.image.topics.has(name)));
+      for (const name of this.#stale) if (name !== undefined && !this.image.topics.has(name)) this.#stale.delete(name);
       this.#usesAll = false;
       this.#options.onEviction?.();
       // Ignore failures here. A caller that needs the metadata later refreshes it and sees the error.

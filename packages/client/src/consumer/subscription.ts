@@ -1,6 +1,7 @@
 /** A consumer's subscription: explicit topic names, and patterns matched against the cluster metadata. */
 import type { Cluster } from '../cluster/cluster.ts';
 import { topic, type TypedTopic } from '../serde/topic.ts';
+import type { Assignment } from './core/assignment.ts';
 import type { TopicSelector } from './options.ts';
 
 type AnyTopic = TypedTopic<unknown, unknown>;
@@ -20,6 +21,12 @@ export class Subscription {
     for (const one of named) this.#typed.set(one.name, one);
     this.#named = new Set(named.map(({ name }) => name));
     this.#patterns = choices.filter((choice) => choice instanceof RegExp);
+  }
+
+  /** Drops the serdes of the removed topics that the metadata no longer has, unless they are still assigned. */
+  forgetDeleted({ metadata }: Cluster, assignment: Assignment): void {
+    for (const name of this.#typed.keys())
+      if (!this.has(name) && !assignment.has(name) && !metadata.image.topics.has(name)) this.#typed.delete(name);
   }
 
   /** Returns true if the topic is subscribed to by name or matches a pattern. */

@@ -64,3 +64,25 @@ test('clients that share a registry report throughput, lag and errors by client 
   expect(await valueOf(rejected)).toBe(1);
   expect(await register.metrics()).not.toContain('topic="narrow"');
 });
+
+test('a client drops the series of a deleted topic, and keeps those of a topic that it no longer uses', async () => {
+  await using servers = await createCluster({ topics: { deleted: { partitions: 1 }, idle: { partitions: 1 } } });
+  const register = new prometheus.Registry();
+  await using kafka = new Kafka({
+    brokers: servers.bootstrap,
+    metrics: { ...prometheus, register },
+    metadataMaxAgeMs: 50,
+  });
+  for (const name of ['deleted', 'idle']) {
+    await using producer = kafka.producer();
+    await producer.send(name, { value: 'a' });
+    await Array.fromAsync(kafka.consumer({ topics: [name], stopAtEnd: true }));
+    kafka.cluster.onDeadLetter('billing', name);
+  }
+  const seriesOf = async (name: string) => (await register.metrics()).split(`topic="${name}"`).length - 1;
+  expect(await seriesOf('deleted')).toBe(6);
+  await using other = new Kafka(servers.bootstrap);
+  await other.admin.deleteTopics(['deleted']);
+  await expect.poll(() => seriesOf('deleted'), { timeout: 60_000 }).toBe(0);
+  expect(await seriesOf('idle')).toBe(6);
+});

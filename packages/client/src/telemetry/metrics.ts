@@ -3,7 +3,7 @@
  * Java client also has use Micrometer's names and labels, so existing dashboards work. Records sent with `acks: 0` are
  * not counted, because they are never acknowledged.
  */
-import type { Chunks, Uuid } from '@tidelog/base';
+import { getOrCreate, type Chunks, type Uuid } from '@tidelog/base';
 import {
   batchesOf,
   ConsumerGroupHeartbeat,
@@ -15,6 +15,7 @@ import {
   type RequestOf,
   type ResponseOf,
 } from '@tidelog/protocol';
+import type { MetadataCache } from '../cluster/metadata-cache.ts';
 import type { RequestListener, RequestEvent } from '../cluster/request-event.ts';
 import type { PartitionLag } from '../consumer/consumer.ts';
 import { asKafkaError, KafkaError } from '../kafka-error.ts';
@@ -34,7 +35,10 @@ export interface Prometheus {
   /** The registry for the metrics. To use a custom one, pass `{ ...prometheus, register }`. */
   readonly register: { registerMetric(metric: object): void };
   /** The `Counter` class of `prom-client`. */
-  readonly Counter: new (options: MetricOptions) => { inc(labels: Labels, value?: number): void };
+  readonly Counter: new (options: MetricOptions) => {
+    inc(labels: Labels, value?: number): void;
+    remove(labels: Labels): void;
+  };
   /** The `Gauge` class of `prom-client`. */
   readonly Gauge: new (options: MetricOptions) => { set(labels: Labels, value: number): void; reset(): void };
   /** The `Histogram` class of `prom-client`. */
@@ -131,6 +135,8 @@ export class ClientMetrics implements RequestListener {
   readonly #clientId: string;
   readonly #nameOf: ClientMetricsOptions['nameOf'];
   readonly #next: RequestListener | undefined;
+  /** The topics that have a series, each with the groups that have written its dead letters. */
+  readonly #topics = new Map<string, Set<string>>();
 
   constructor(prometheus: Prometheus, { clientId, nameOf, next }: ClientMetricsOptions) {
     if (typeof prometheus.Counter !== 'function') {
@@ -154,7 +160,21 @@ export class ClientMetrics implements RequestListener {
     return () => void lagSources.delete(source);
   }
 
+  /** Drops the series of the topics that the metadata no longer has. Call it after each metadata update. */
+  dropDeletedTopics(metadata: MetadataCache): void {
+    const { recordsSent, bytesSent, recordsReceived, bytesReceived, deadLetters } = this.#instruments;
+    for (const [topic, groups] of this.#topics) {
+      // The lookup marks the topic as in use, so that the periodic refresh notices its deletion.
+      if (metadata.image.topics.has(topic) && metadata.topic(topic) !== undefined) continue;
+      const labels = { client_id: this.#clientId, topic };
+      for (const counter of [recordsSent, bytesSent, recordsReceived, bytesReceived]) counter.remove(labels);
+      for (const group of groups) deadLetters.remove({ ...labels, group });
+      this.#topics.delete(topic);
+    }
+  }
+
   onDeadLetter(group: string | undefined, topic: string): void {
+    getOrCreate(this.#topics, topic, () => new Set()).add(group ?? '');
     this.#instruments.deadLetters.inc({ client_id: this.#clientId, group: group ?? '', topic });
   }
 
@@ -187,6 +207,7 @@ export class ClientMetrics implements RequestListener {
     if (bytes === null || bytes.byteLength === 0) return;
     const { recordsSent, bytesSent, recordsReceived, bytesReceived } = this.#instruments;
     const labels = { client_id: this.#clientId, topic };
+    if (!this.#topics.has(topic)) this.#topics.set(topic, new Set());
     let count = 0;
     for (const { header } of batchesOf(bytes)) if (!header.isControl) count += header.recordCount;
     (isSent ? recordsSent : recordsReceived).inc(labels, count);
