@@ -3,11 +3,10 @@
  * minute. No record may be lost, duplicated or stuck, and the client's memory must not grow.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { Kafka, type Consumer, type Message } from '@tidelog/client';
 import { SeededRandom } from '@tidelog/base';
 import { expect, test } from 'vitest';
+import { retainedMebibytes } from '../support/retained-memory.ts';
 import { startCluster } from '../support/start-cluster.ts';
 import { pollOptions } from '../support/timeouts.ts';
 
@@ -17,13 +16,6 @@ const sendIntervalMs = 20;
 const recordsPerSend = 2 * partitions;
 /** Tolerance for variation in garbage collection and Node.js caches. */
 const growthMaxMebibytes = 24;
-
-function retainedMebibytes(): number {
-  setFlagsFromString('--expose-gc');
-  (runInNewContext('gc') as () => void)();
-  const { heapUsed, external } = process.memoryUsage();
-  return (heapUsed + external) / 2 ** 20;
-}
 
 /**
  * Verifies that each partition's values increase by one. After a rebalance, values may repeat but must never be
