@@ -10,12 +10,14 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
 import { brokerError, hasCode } from '../kafka-error.ts';
 import { copyOf, requestsOf } from './job-records.ts';
-import { nextRequestId, noRetryAge, SentAttempts, type QueueLeader } from './queue-leader.ts';
-import type { RequestMonitor } from './request-monitor.ts';
+import { nextRequestId, noRetryAge, SentAttempts, type QueueLeader, type Send } from './queue-leader.ts';
+import type { MonitoredRequest, RequestMonitor } from './request-monitor.ts';
+import type { WindowedRequest } from './request-window.ts';
 
 interface SharedAddsHost {
   readonly cluster: Cluster;
   readonly monitor: RequestMonitor;
+  send<T>(request: WindowedRequest & MonitoredRequest, send: Send<T>): Promise<T>;
 }
 
 /** The indexes of the duplicates among a call's jobs. */
@@ -99,11 +101,14 @@ class SharedRequest {
 
   /** Settles all calls, and never rejects. */
   async send(): Promise<void> {
-    const action = `Adding jobs to queue ${this.#leader.name}`;
+    const { name: queue } = this.#leader;
+    const action = `Adding jobs to queue ${queue}`;
     const isCanceled = (error: unknown): boolean => this.#calls.some(({ deadline }) => deadline.isCanceledBy(error));
+    const timeoutMs = Math.max(...this.#calls.map(({ deadline }) => deadline.remainingMs));
     try {
-      await this.#host.monitor.run({ action, isCanceled }, async (onRetry) =>
-        this.#onResponse(await this.#request(onRetry)),
+      const deadline = this.#host.cluster.retryDeadline({ timeoutMs, signal: this.#abandoned.signal });
+      await this.#host.send({ queue, kind: 'add', action, deadline, isCanceled }, async (onRetry) =>
+        this.#onResponse(await this.#request(deadline, onRetry)),
       );
     } catch (error) {
       for (const call of this.#waiting.keys()) {
@@ -113,7 +118,10 @@ class SharedRequest {
     }
   }
 
-  async #request(reportFailure: (failure: unknown) => void): Promise<ResponseOf<typeof AddJobs>> {
+  async #request(
+    shared: RetryDeadline,
+    reportFailure: (failure: unknown) => void,
+  ): Promise<ResponseOf<typeof AddJobs>> {
     const { cluster } = this.#host;
     const { onProgress } = this.#host.monitor;
     const calls = this.#calls;
@@ -131,8 +139,7 @@ class SharedRequest {
       reportFailure(failure);
     };
     const response = await this.#leader.send(AddJobs, build, {
-      signal: this.#abandoned.signal,
-      timeoutMs: Math.max(...calls.map(({ deadline }) => deadline.remainingMs)),
+      deadline: shared,
       purpose: 'queue add',
       create: true,
       onRetry,

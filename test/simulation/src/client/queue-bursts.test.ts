@@ -15,12 +15,12 @@ function start(overrides: Record<string, string> = {}) {
     ...overrides,
   });
   const requests = { inFlight: 0, most: 0 };
-  const isChange = ({ api }: RequestEvent): boolean => api.name === 'AddJobs' || api.name === 'AlterQueue';
+  const isCounted = ({ api }: RequestEvent): boolean => /^(AddJobs|AlterQueue|ListJobs)$/.test(api.name);
   const requestListener = {
     onQueued(event: RequestEvent) {
-      if (isChange(event)) requests.most = Math.max(requests.most, ++requests.inFlight);
+      if (isCounted(event)) requests.most = Math.max(requests.most, ++requests.inFlight);
     },
-    onCompleted: (event: RequestEvent) => void (requests.inFlight -= Number(isChange(event))),
+    onCompleted: (event: RequestEvent) => void (requests.inFlight -= Number(isCounted(event))),
   };
   const kafka = cluster.client('application', { requestListener });
   return { cluster, kafka, queue: kafka.queue('jobs'), requests, link: cluster.sim.network.link('application', 'n1') };
@@ -33,6 +33,21 @@ test('a burst on a new queue succeeds although the leader keeps only 256 receipt
       range(1000).map((index) => (index % 2 === 0 ? queue.pause() : queue.setLimits({ concurrency: index }))),
     );
     expect(requests.most).toBe(200);
+  });
+});
+
+test('bursts of bulks and of lookups are limited too, and the jobs keep their order', async () => {
+  const { cluster, queue, requests } = start();
+  await cluster.run(async () => {
+    await queue.setUp();
+    const added = await Promise.all(
+      range(500).map((value) => (value % 2 === 0 ? queue.add(value) : queue.addBulk([{ value }, { value }]))),
+    );
+    const jobs = await Promise.all(added.flat().map(({ id }) => queue.get(id)));
+    expect(requests.most).toBe(200);
+    const first = await queue.list({ state: 'waiting', limit: 375 });
+    const second = await queue.list({ state: 'waiting', limit: 375, after: first.next });
+    expect([...first.jobs, ...second.jobs].map(({ id }) => id)).toEqual(jobs.map((job) => job?.id));
   });
 });
 
