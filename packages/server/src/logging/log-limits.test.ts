@@ -1,3 +1,4 @@
+import { stdSerializers } from 'pino';
 import { expect, test } from 'vitest';
 import { limitedFields, limitedMessage } from './log-limits.ts';
 
@@ -11,4 +12,9 @@ test.each([
     details: [shown],
     err: { message: shown, stack: expect.stringContaining(shown) },
   });
+});
+
+test('the DOMException of an abort or a timeout can be logged', () => {
+  const { err } = limitedFields({ err: AbortSignal.abort().reason });
+  expect(stdSerializers.err(err as Error)).toMatchObject({ message: 'This operation was aborted' });
 });

@@ -48,7 +48,9 @@ export function limitedFields(fields: LogFields): LogFields {
 /** Copies an error and keeps its class, because the class determines how the error is logged. */
 function errorWith(error: Error, properties: object, cause: unknown): Error {
   const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
-  return Object.create(Object.getPrototypeOf(error) as object, {
+  // The getters of DOMException throw if they are called on a copy.
+  const prototype = error instanceof DOMException ? Error.prototype : (Object.getPrototypeOf(error) as object);
+  return Object.create(prototype, {
     name: hidden(error.name),
     ...Object.getOwnPropertyDescriptors(properties),
     message: hidden(limitedMessage(error.message)),
