@@ -39,3 +39,12 @@ test('a full queue rejects a search, and a canceled search leaves the queue with
   expect(await start('b').result).toBe('TOO_MANY_SEARCHES');
   expect(started).toEqual(['a', 'a', 'user-0', 'user-1']);
 });
+
+test('a running read that its client cancels is not an internal error', async () => {
+  const client = new AbortController();
+  const result = new SearchLimiter().run('User:ada', client.signal, async () => {
+    client.abort();
+    await Promise.reject(client.signal.reason);
+  });
+  await expect(result).rejects.toMatchObject({ code: 'CANCELED', statusCode: 400 });
+});

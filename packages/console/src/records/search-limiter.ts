@@ -21,7 +21,7 @@ export class SearchLimiter {
 
   /**
    * Runs `task` when the limits allow it.
-   * @throws {RequestError} `TOO_MANY_SEARCHES` if the queue is full, or `CANCELED` if `signal` aborts the wait.
+   * @throws {RequestError} `TOO_MANY_SEARCHES` if the queue is full, or `CANCELED` if `signal` aborts the read.
    */
   async run<T>(principal: string, signal: AbortSignal, task: () => Promise<T>): Promise<T> {
     const own = [...this.#reads].filter((read) => read.principal === principal);
@@ -37,8 +37,11 @@ export class SearchLimiter {
     try {
       this.#startWaiting();
       if (!signal.aborted) await promise;
-      if (signal.aborted) throw new RequestError(400, 'CANCELED', 'The client canceled the request');
+      signal.throwIfAborted();
       return await task();
+    } catch (error) {
+      if (!signal.aborted || error !== signal.reason) throw error;
+      throw new RequestError(400, 'CANCELED', 'The client canceled the request');
     } finally {
       signal.removeEventListener('abort', read.start);
       this.#reads.delete(read);
