@@ -3,7 +3,9 @@
  * interrupts the bulk actions, and repairs records, jobs and offsets.
  */
 import { resolve } from 'node:path';
-import { Kafka, UnrecoverableError } from '@tidelog/client';
+import { Chunks } from '@tidelog/base';
+import { Kafka, routeTo, UnrecoverableError } from '@tidelog/client';
+import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster, freePorts, type ClusterOptions, type TestCluster } from '@tidelog/testing';
 import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -17,6 +19,8 @@ const patiently = { timeout: 120_000 };
 const settings = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
+  // This allows a hanging transaction.
+  'transaction.partition.verification.enable': 'false',
 };
 /** Three batches of a bulk action. */
 const total = 450;
@@ -34,7 +38,11 @@ const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 const dialog = (): Locator => page.getByRole('dialog');
 const button = (name: string | RegExp, scope: Page | Locator = page): Locator =>
   scope.getByRole('button', { name, exact: true });
-const read = (topic: string) => Array.fromAsync(kafka.consumer({ topics: [topic], stopAtEnd: true }));
+
+async function read(topic: string) {
+  await using consumer = kafka.consumer({ topics: [topic], stopAtEnd: true });
+  return await Array.fromAsync(consumer);
+}
 
 /** The broker that binds the port first serves the console. */
 async function startConsole(options: ClusterOptions): Promise<{ cluster: TestCluster; address: string }> {
@@ -56,11 +64,8 @@ async function fill(fields: Readonly<Record<string, string>>, scope: Page | Loca
 
 /** Clicks twice at one point. The second click comes after `between`, so it hits what the page shows by then. */
 async function doubleClick(target: Locator, between: () => Promise<unknown>): Promise<void> {
-  await target.click({ trial: true });
-  const { x = 0, y = 0, width = 0, height = 0 } = (await target.boundingBox()) ?? {};
   await target.click();
   await between();
-  await page.mouse.move(x + width / 2, y + height / 2);
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
   // A key ends the double click, so that the next step can click the same point.
@@ -193,15 +198,14 @@ describe('repairs in the web console', requireTools('chromium'), () => {
       const result = (text: RegExp) => dialog().getByText(text).waitFor();
       await open(path);
       await openDialog(`${verb} all`);
-      await mainButton().click();
+      await doubleClick(mainButton(), () => button('Stop').waitFor());
       const first = await nextBatch();
-      await button('Stop').press('Enter');
+      await doubleClick(button('Stop'), () => button('Stop now').waitFor());
       await first.continue();
       await result(/^Stopped\. \w+ 200 of 450 \w+\. 250 remaining, 0 unconfirmed/);
       expect(await done()).toBe(200);
 
-      await button('Continue').press('Enter');
-      await nextBatch();
+      await doubleClick(button('Continue'), nextBatch);
       await button('Stop').press('Enter');
       await button('Stop now').press('Enter');
       await result(/^Stopped\. \w+ 200 of 450 \w+\. 50 remaining, 200 unconfirmed/);
@@ -229,7 +233,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
         .getByText(/^225 \w+ selected/)
         .waitFor();
       await dialog().getByText('--contains bounced').waitFor();
-      await mainButton().press('Enter');
+      await mainButton().click();
       await dialog().getByText('225 of 225').waitFor();
       expect(await done()).toBe(225);
     });
@@ -249,6 +253,17 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     await dialog().getByText('--from 1 --until 3').waitFor();
     await submit(button('Replay 2 records'));
     expect((await read('table')).map(({ key }) => String(key))).toEqual(['1', '2']);
+  });
+
+  test('a double click replays one dead letter once', async () => {
+    await kafka.admin.createTopics({ 'single.failed': {}, 'single.replay': {} });
+    await kafka.producer().send('single.failed', { value: 'x', headers: { 'dead-letter-error': 'bounced' } });
+    await open('topics/single.failed');
+    await button('Record 0@0').click();
+    await openDialog('Replay');
+    await submit(mainButton());
+    await dialog().getByText('Replayed 1 of 1').waitFor();
+    expect(await read('single.replay')).toHaveLength(1);
   });
 
   test("a double click changes a topic's records, partitions, settings and schema once", async () => {
@@ -397,6 +412,17 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     await submitDialog('Abort transaction stuck');
     aborted.resolve();
     await expect(transaction).rejects.toThrow(/fenced|epoch/i);
+  });
+
+  test('a double click aborts a hanging transaction once', async () => {
+    await kafka.admin.createTopics({ hung: {} });
+    const records = [{ key: null, value: Buffer.from('lost'), timestamp: Date.now() }];
+    const batch = buildBatch({ producerId: 4711, producerEpoch: 3, baseSequence: 0, isTransactional: true, records });
+    const topicData = [{ name: 'hung', partitionData: [{ index: 0, records: Chunks.of(batch) }] }];
+    const request = { transactionalId: 'gone', acks: -1, timeoutMs: patiently.timeout, topicData };
+    await kafka.cluster.request(routeTo.leader('hung', 0), Produce, request, { maxVersion: 11 });
+    await open('transactions');
+    await submitDialog('Abort the hanging transaction in hung-0');
   });
 
   test("a double click changes the brokers, the balancer's requests and the reassignments once", async () => {
