@@ -239,7 +239,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     });
   });
 
-  test('a replay of an ordinary topic takes an end, and warns about a compacted target', async () => {
+  test('a replay of an ordinary topic takes an end, rejects its own topic and warns about a compacted target', async () => {
     await kafka.admin.createTopics({ plain: {}, table: { config: { 'cleanup.policy': 'compact' } } });
     await kafka.producer().send(
       'plain',
@@ -248,6 +248,9 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     await open('topics/plain?from=offset&at=1');
     await fill({ 'End offset': '3' });
     await openDialog('Replay all');
+    await fill({ 'Target topic': 'plain' });
+    await dialog().getByText('Cannot replay the records of plain into the same topic').waitFor();
+    expect(await mainButton().isDisabled()).toBe(true);
     await fill({ 'Target topic': 'table' });
     await dialog().getByText('Topic table is compacted').waitFor();
     await dialog().getByText('--from 1 --until 3').waitFor();

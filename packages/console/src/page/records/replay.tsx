@@ -112,7 +112,7 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
   );
 }
 
-/** Returns the typed or suggested target. `isChecked` is false while it is empty or its warning is still loading. */
+/** Returns the typed or suggested target. `isChecked` is false if it is empty or the source, or still loading. */
 function useTarget(source: string, typed: string | undefined, records: readonly SelectedRecord[]) {
   const { data: topics = [] } = useResource<TopicSummary[]>('/topics', { everyMs: false });
   const names = topics
@@ -123,6 +123,9 @@ function useTarget(source: string, typed: string | undefined, records: readonly 
     everyMs: false,
     isEnabled: target !== '',
   });
+  if (target === source) {
+    return { target, names, isChecked: false, warning: `Cannot replay the records of ${source} into the same topic.` };
+  }
   const isChecked = (data ?? problem) !== undefined;
   const policy = data?.find(({ name }) => name === 'cleanup.policy')?.value;
   const exists = data !== undefined || names.includes(target);
