@@ -141,3 +141,35 @@ test('the transaction log keeps the outcomes from a minute before the newest con
   expect(ofTransactions).toHaveBeenLastCalledWith(40_000);
   expect(ofOrders).not.toHaveBeenCalled();
 });
+
+test('an elected replica that has lost its end is marked before the bucket responds', async () => {
+  const cluster = await start({ replicas: [1] });
+  await cluster.put('a=1');
+  const nextFailure = cluster.failRequests();
+  cluster.nodes.controller.commit({ type: 'partitionChange', topicId, partitionId: 0, leader: -1 });
+  await until(() => cluster.nodes.isSettled, 'the partition to go offline');
+  cluster.nodes.controller.commit(
+    { ...backup, endOffsets: [5] },
+    { type: 'remoteCheckpoint', sequence: 1, key: 'checkpoints/1', consistentAt: 0 },
+    { type: 'partitionChange', topicId, partitionId: 0, leader: 1 },
+  );
+  await nextFailure();
+  expect(cluster.log(1).tier.markers.lostEnd).toBe(true);
+});
+
+test.for([
+  { originEpoch: 1, lostEnd: false },
+  { originEpoch: 0, lostEnd: true },
+])('a restored log is marked only if the backup is newer than its origin: %j', async ({ originEpoch, lostEnd }) => {
+  const cluster = await start({ replicas: [1], topic: { 'cleanup.policy': 'compact' } });
+  await cluster.change({ leader: 1 });
+  await cluster.put('a=1 b=1 c=1');
+  await cluster.uploadedTo(2);
+  (await cluster.nodes.stopBroker(1)).removeFiles();
+  const withoutTails = { startOffsets: [], endOffsets: [], lastEpochs: [] };
+  cluster.nodes.controller.commit({ ...backup, ...withoutTails, originKey: 'checkpoints/1', originEpoch });
+  const nextFailure = cluster.failRequests(({ key }) => key.endsWith('.segment'));
+  await cluster.nodes.startBroker(1);
+  await nextFailure();
+  expect(cluster.log(1).tier.markers.lostEnd).toBe(lostEnd);
+});
