@@ -15,7 +15,7 @@ import {
   ResponseHeader,
   UpdateFeatures,
 } from '@tidelog/protocol';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { ShellHarness } from './testing/shell-harness.ts';
 
 async function active(): Promise<ShellHarness> {
@@ -234,6 +234,13 @@ describe('Controller', () => {
       const harness = new ShellHarness();
       expect(await afterSilence(harness)).toEqual({ isActive: false, fenced: [false, false] });
       expect(await afterSilence(harness)).toEqual({ isActive: true, fenced: [true, true] });
+    });
+
+    it('also resigns as the quorum leader, so that another controller can be elected', async () => {
+      const harness = new ShellHarness();
+      const follow = vi.spyOn(harness.quorum, 'follow');
+      await afterSilence(harness);
+      expect(follow).toHaveBeenCalledOnce();
     });
 
     it('fences them if self.healing.enable is false', async () => {
