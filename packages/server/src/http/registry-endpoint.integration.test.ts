@@ -126,6 +126,23 @@ test('a subject has the ACLs of its topic', async () => {
   expect((await send(url, 'GET /subjects', alice)).body).toEqual(['orders-value']);
 });
 
+test('a global setting needs ALTER on the cluster, and no other operation on it', async () => {
+  const onCluster = { ...allow, resourceType: 'CLUSTER', resourceName: 'kafka-cluster' } as const;
+  const principal = 'User:alice';
+  const alice = { ca: testCa, ...testClient };
+  const change = () => statusOf('PUT /config', { ...alice, body: '{"compatibility":"BACKWARD"}' });
+  const others = ['DESCRIBE', 'CREATE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'CLUSTER_ACTION'] as const;
+  await admin.admin.createAcls([
+    ...others.map((operation) => ({ ...onCluster, principal, operation })),
+    { ...allow, principal, operation: 'DESCRIBE', resourceName: 'applied' },
+  ]);
+  // The last ACL turns 403 into 404, which shows that the broker has applied all of them.
+  await expect.poll(() => statusOf('GET /subjects/applied-value/versions', alice), pollOptions).toBe(404);
+  expect(await change()).toBe(403);
+  await admin.admin.createAcls([{ ...onCluster, principal, operation: 'ALTER' }]);
+  await expect.poll(change, pollOptions).toBe(200);
+});
+
 test('a cached password stops working when it is changed', async () => {
   expect(await statusOf('GET /subjects', basic('alice:first'))).toBe(200);
   await admin.admin.alterUserScramCredentials({ alice: { password: 'second', mechanism: 'SCRAM-SHA-256' } });
