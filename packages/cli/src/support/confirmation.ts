@@ -1,11 +1,14 @@
 import { createInterface } from 'node:readline/promises';
 
 /** Returns true if a user can see a prompt and respond to it. */
-export const isInteractive = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
+export const isInteractive = (): boolean => process.stdin.isTTY && promptOutput().isTTY;
+
+/** The standard output shows the prompt if the standard error is redirected, as by `2>/dev/null`. */
+const promptOutput = (): NodeJS.WriteStream => (process.stderr.isTTY ? process.stderr : process.stdout);
 
 /** Prompts on the terminal. Any response except `y` or `yes` declines, and so does the end of the input. */
 async function confirm(prompt: string): Promise<boolean> {
-  process.stderr.write(`${prompt} [y/N] `);
+  promptOutput().write(`${prompt} [y/N] `);
   const lines = createInterface({ input: process.stdin, terminal: false });
   try {
     for await (const line of lines) return /^y(es)?$/i.test(line.trim());
