@@ -82,12 +82,17 @@ function conditionsOf({ partition, text, key, where, showsUncommitted }: RecordF
   };
 }
 
-export function commandOf(topic: string, filter: RecordFilter): string {
-  return `tidelog consume ${topic}${optionsOf(filter)}${filter.isLive ? '' : ' --exit'}`;
+interface TopicShape {
+  readonly name: string;
+  readonly partitionList: readonly { readonly partition: number }[];
+}
+
+export function commandOf(topic: TopicShape, filter: RecordFilter): string {
+  return `tidelog consume ${topic.name}${optionsOf(topic, filter)}${filter.isLive ? '' : ' --exit'}`;
 }
 
 /** Returns the options that select the view's records, each with a leading space. */
-export function optionsOf(filter: RecordFilter): string {
+export function optionsOf(topic: TopicShape, filter: RecordFilter): string {
   const { partition, key, text, where, showsUncommitted } = filter;
   const options = {
     partition,
@@ -99,7 +104,10 @@ export function optionsOf(filter: RecordFilter): string {
     'isolation-level': showsUncommitted ? 'read_uncommitted' : '',
   };
   const given = Object.entries(options).filter(([, value]) => value !== '');
-  return given.map(([name, value]) => ` --${name} ${shellWord(value)}`).join('');
+  // The CLI accepts an offset only with explicit partitions.
+  const needsPartitions = partition === '' && filter.from === 'offset' && options.from + options.until !== '';
+  const partitions = needsPartitions ? topic.partitionList.map((one) => ` -p ${one.partition}`) : [];
+  return [...partitions, ...given.map(([name, value]) => ` --${name} ${shellWord(value)}`)].join('');
 }
 
 function positionOptionOf(from: Start, at: string): string {

@@ -69,7 +69,7 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
         >
           {isWriting ? 'Close' : 'Produce record'}
         </button>
-        {!isLive && !topic.isInternal && <ReplayButton topic={topic.name} choice={choice} records={records} />}
+        {!isLive && !topic.isInternal && <ReplayButton topic={topic} choice={choice} records={records} />}
       </RecordTools>
       {isWriting && <WriteRecord topic={topic} onWritten={search.restart} />}
       {isInvalid && <FilterHelp error={problem.detail} />}
@@ -90,28 +90,30 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
           </button>
         )}
       </div>
-      <CommandFooter text={commandOf(topic.name, choice)} />
+      <CommandFooter text={commandOf(topic, choice)} />
     </>
   );
 }
 
 interface ReplayButtonProps {
-  readonly topic: string;
+  readonly topic: TopicView;
   readonly choice: RecordFilter;
   readonly records: readonly RecordView[];
 }
 
 function ReplayButton({ topic, choice, records }: ReplayButtonProps): JSX.Element | null {
-  const { data: configs } = useResource<ConfigView[]>(pathOf('topics', topic, 'configs'), { everyMs: false });
+  const { data: configs } = useResource<ConfigView[]>(pathOf('topics', topic.name, 'configs'), { everyMs: false });
   if (configs?.some(({ name, value }) => name === 'job.queue.enable' && value === 'true')) return null;
   const hasLetters = records.some((record) => letterOf(record) !== undefined);
   return (
     <ModalButton
       class={hasLetters ? 'primary' : ''}
       label={isSearch(choice) ? 'Replay matches' : 'Replay all'}
-      title={`Replay ${hasLetters ? 'dead letters' : 'records'} of ${topic}`}
+      title={`Replay ${hasLetters ? 'dead letters' : 'records'} of ${topic.name}`}
     >
-      {(close) => <ReplayForm topic={topic} source={wholeQueryOf(choice)} options={optionsOf(choice)} close={close} />}
+      {(close) => (
+        <ReplayForm topic={topic.name} source={wholeQueryOf(choice)} options={optionsOf(topic, choice)} close={close} />
+      )}
     </ModalButton>
   );
 }
