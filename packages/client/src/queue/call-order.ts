@@ -4,17 +4,20 @@
  *
  * A call waits until the earlier calls for its keys have ended. Two rules keep a burst for one key from taking a round
  * trip per call:
- * - Of the consecutive calls that wait to replace only one job, just the latest is sent.
- * - Other consecutive calls of one kind wait only for the first, which decides their results: further adds are
- *   duplicates, and further cancellations find no job.
+ * - Of the consecutive calls that wait to overwrite only one job, due time or schedule, just the latest is sent.
+ * - Other consecutive calls of one kind wait only until one has succeeded, which decides their results: further adds
+ *   are duplicates, and further cancellations find no job.
  */
 import { must, type Deadlines } from '@tidelog/base';
+import { QueueAction } from '@tidelog/protocol';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
 import { Fifo } from './core/fifo.ts';
 import { WaitingCall } from './waiting-call.ts';
 
 /** A number is a `QueueAction`. */
 type CallKind = 'add' | 'replace' | number;
+
+const overwritingKinds: ReadonlySet<CallKind> = new Set(['replace', QueueAction.RESCHEDULE, QueueAction.SCHEDULE]);
 
 interface OrderedCall {
   readonly kind: CallKind;
@@ -29,12 +32,12 @@ interface Lane {
   /** The kind and number of the calls in flight. */
   kind: CallKind;
   running: number;
-  /** True if a call of that kind has ended since the kind changed. */
+  /** True if a call of that kind has succeeded since the kind changed. */
   isRepeating: boolean;
   waiting: Fifo<Step> | undefined;
 }
 
-/** A waiting call, or several replacements of which the latest wins. */
+/** A waiting call, or several overwriting calls of which the latest wins. */
 interface Step {
   readonly kind: CallKind;
   readonly lanes: readonly Lane[];
@@ -87,12 +90,11 @@ export class CallOrder {
       lane.running++;
     }
     try {
-      return await send();
+      const result = await send();
+      for (const lane of lanes) lane.isRepeating = true;
+      return result;
     } finally {
-      for (const lane of lanes) {
-        lane.isRepeating = true;
-        lane.running--;
-      }
+      for (const lane of lanes) lane.running--;
       this.#advance(lanes);
     }
   }
@@ -107,14 +109,15 @@ export class CallOrder {
       } else if (isAdmitted(step)) {
         step.pending = 0;
         for (const each of step.lanes) lanes.push(each);
-        void this.#occupy(step.lanes, step.kind, () => sendLatest(step.calls));
+        // Each caller receives its own failure.
+        this.#occupy(step.lanes, step.kind, () => sendLatest(step.calls)).catch(() => undefined);
       }
     }
   }
 }
 
 function admits(lane: Lane, kind: CallKind): boolean {
-  return lane.running === 0 || (lane.isRepeating && lane.kind === kind && kind !== 'replace');
+  return lane.running === 0 || (lane.isRepeating && lane.kind === kind && !overwritingKinds.has(kind));
 }
 
 /** Drops the steps that have started or were withdrawn, and returns the next one. */
@@ -133,7 +136,7 @@ function isAdmitted(step: Step): boolean {
 }
 
 function joinableStep(lanes: readonly Lane[], kind: CallKind): Step | undefined {
-  const last = lanes.length === 1 && kind === 'replace' ? lanes[0]?.waiting?.last : undefined;
+  const last = lanes.length === 1 && overwritingKinds.has(kind) ? lanes[0]?.waiting?.last : undefined;
   return last?.kind === kind && last.lanes.length === 1 && last.pending > 0 ? last : undefined;
 }
 
@@ -143,13 +146,20 @@ function enqueueStep(lanes: readonly Lane[], kind: CallKind): Step {
   return step;
 }
 
-/** Sends the latest call that still waits. If it fails, for example by its own signal, the one before it follows. */
+/**
+ * Sends the latest call that still waits. If it fails, for example by its own signal, the one before it follows. Rejects
+ * if none succeeds.
+ */
 async function sendLatest(calls: WaitingCall[]): Promise<void> {
+  let failure: unknown;
   for (let call = calls.pop(); call !== undefined; call = calls.pop()) {
     if (!call.isWaiting) continue;
     const [outcome] = await Promise.allSettled([call.start()]);
-    if (outcome.status === 'rejected') continue;
-    for (const superseded of calls) superseded.supersede(outcome.value);
-    return;
+    if (outcome.status === 'fulfilled') {
+      for (const superseded of calls) superseded.supersede(outcome.value);
+      return;
+    }
+    failure = outcome.reason;
   }
+  throw failure;
 }
