@@ -1,6 +1,7 @@
 /** Reports the requests that change a queue to the health check while they are blocked or keep failing. */
 import type { Millis } from '@tidelog/base';
 import type { Cluster } from '../cluster/cluster.ts';
+import { hasCode } from '../kafka-error.ts';
 import { blockedText, finalFailureMs, unresponsiveAfterMs } from '../problem-list.ts';
 import { isMissingQueue, type Send } from './queue-leader.ts';
 
@@ -63,7 +64,8 @@ export class RequestMonitor {
       return response;
     } catch (error) {
       wasCanceled = isCanceled(error);
-      if (!wasCanceled) problems.onCallFailed(action, error, startedAt);
+      // An invalid argument, such as a cron expression, concerns only its caller.
+      if (!wasCanceled && !hasCode(error, 'INVALID_REQUEST')) problems.onCallFailed(action, error, startedAt);
       throw error;
     } finally {
       pending.count--;

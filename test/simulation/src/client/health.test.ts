@@ -118,6 +118,16 @@ test('sends that keep failing at once are reported until a minute after the last
   });
 });
 
+test('invalid cron expressions are not reported', async () => {
+  const { cluster, kafka, watch } = await start();
+  await cluster.run(async () => {
+    for (let count = 0; count < 2; count++) {
+      await expect(kafka.queue('jobs').schedule('tick', 1, { cron: '99 * * * *' })).rejects.toThrow('INVALID_REQUEST');
+      expect((await watch(11)).join('')).toBe('');
+    }
+  });
+});
+
 test('a serializer that hangs is reported', async () => {
   const { cluster, kafka, watch } = await start();
   await cluster.run(async () => {
