@@ -67,7 +67,7 @@ test.each(range(4))('calls take effect once and in call order: seed %i', async (
   const hosts = ['n1', 'n2', 'n3'];
   const links = hosts.map((host) => cluster.shape('application', host, { rttMs: 20, mbitPerSecond: 1000 }));
   const fault = async (): Promise<void> => {
-    const leader = kafka.cluster.metadata.image.topics.get('jobs')?.partitions[0]?.leader ?? 1;
+    const leader = kafka.cluster.metadata.image.leaderOf('jobs', 0)?.nodeId ?? 1;
     const node = cluster.sim.nodes[leader - 1];
     const link = links[leader - 1]?.back;
     const isKill = random.below(3) > 0;
