@@ -140,7 +140,7 @@ function linesOf(report: Report, time: string): string[] {
       return [`${time} ${report.activity} failed, and will be retried: ${report.message}`];
     case 'progress':
       return [`${time} ${progressOf(report)}`];
-    case 'finished':
+    default:
       return [...summaryOf(report), verdictTexts[report.verdict]];
   }
 }

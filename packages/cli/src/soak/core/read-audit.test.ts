@@ -53,7 +53,8 @@ test.each<[string, string, number, Partial<AuditCounts>]>([
 test('a record that is read before its outcome is known is judged afterward', () => {
   const ledger = new SendLedger();
   const reader = new ReadAudit(ledger);
-  const [first, second] = [ledger.next(), ledger.next()];
+  const first = ledger.next();
+  const second = ledger.next();
   reader.onRead({ number: second, offset: 0 });
   ledger.settle(second, 'aborted');
   expect(reader.counts).toEqual(sumOf([]));
