@@ -81,7 +81,8 @@ export class MessageLoop<M extends Message<unknown, unknown>> implements AsyncIt
 
   #following(lease: RecordLease): BatchRecord | undefined {
     const record = lease.records[++this.#at];
-    return lease.isStale || !lease.buffer.isReadable || this.#runtime.isEnded ? undefined : record;
+    const { isEnded, buffers } = this.#runtime;
+    return lease.isStale || !lease.buffer.isReadable || isEnded || buffers.isSwitchDue ? undefined : record;
   }
 
   async #nextLease(): Promise<Result<M>> {
