@@ -199,9 +199,15 @@ function addJobs(
 }
 
 /** Rejects a retry without a receipt if the receipt of its first attempt may have been overwritten. */
-function checkNotForgotten(receipts: Receipts, { retryAgeMs }: { retryAgeMs: Millis }, wall: Millis): void {
+function checkNotForgotten(
+  receipts: Receipts,
+  { retryAgeMs, confirmedRequestId }: { retryAgeMs: Millis; confirmedRequestId: number },
+  wall: Millis,
+): void {
   const isRetry = retryAgeMs >= 0;
-  if (isRetry && wall - retryAgeMs - retryMarginMs <= receipts.forgottenUpTo) throw unknownOutcome();
+  if (!isRetry || wall - retryAgeMs - retryMarginMs > receipts.forgottenUpTo) return;
+  // A burst can overwrite all receipts within the margin. If an earlier request still has one, no later one is lost.
+  if (receipts.find(confirmedRequestId) === undefined) throw unknownOutcome();
 }
 
 function checkUnreserved({ core }: QueuePartition, id: Buffer): void {

@@ -30,6 +30,15 @@ interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'ret
 /** Sends a request until it has an outcome, and passes each failed attempt to `onRetry`. */
 export type Send<Result> = (onRetry: (failure: unknown) => void) => Promise<Result>;
 
+/** For each API, the ID of the latest request to one queue that has succeeded, or 0. */
+export type ConfirmedRequests = Record<'AddJobs' | 'AlterQueue', number>;
+
+/** Like `Send`, for a request in a `RequestWindow`. */
+export type WindowedSend<Result> = (
+  onRetry: (failure: unknown) => void,
+  confirmed: ConfirmedRequests,
+) => Promise<Result>;
+
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
 
 /** Returns the random ID by which the leader recognizes the retries of a request. */
@@ -43,19 +52,30 @@ const rejections = ['CONCURRENT_TRANSACTIONS', 'OPERATION_NOT_ATTEMPTED', 'THROT
 /** Tracks the attempts of one request that may have taken effect. Those that were never sent have not. */
 export class SentAttempts {
   readonly #cluster: Cluster;
+  readonly #api: keyof ConfirmedRequests;
+  readonly #confirmed: ConfirmedRequests;
   #count = 0;
   #firstAt: Millis = 0;
+  #confirmedBeforeFirst = 0;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, api: keyof ConfirmedRequests, confirmed: ConfirmedRequests) {
     this.#cluster = cluster;
+    this.#api = api;
+    this.#confirmed = confirmed;
   }
 
-  /** Call it when an attempt is written to a connection. Returns its `retryAgeMs`. */
-  onSend(): Millis {
+  /** Call it when an attempt is written to a connection. Returns the fields that describe a retry. */
+  onSend(): { retryAgeMs: Millis; confirmedRequestId: number } {
     const now = this.#cluster.world.clock.monotonic();
-    if (this.#count++ > 0) return Math.ceil(now - this.#firstAt);
+    if (this.#count++ > 0)
+      return { retryAgeMs: Math.ceil(now - this.#firstAt), confirmedRequestId: this.#confirmedBeforeFirst };
     this.#firstAt = now;
-    return noRetryAge;
+    this.#confirmedBeforeFirst = this.#confirmed[this.#api];
+    return { retryAgeMs: noRetryAge, confirmedRequestId: 0 };
+  }
+
+  onSuccess(requestId: number): void {
+    this.#confirmed[this.#api] = requestId;
   }
 
   onFailure(failure: unknown): void {

@@ -103,3 +103,10 @@ test.each<[string, typeof AddJobs | typeof AlterQueue, (queue: Queue) => Promise
   await expect(send(queue)).rejects.toMatchObject({ code: 'TIMED_OUT', cause: { code: 'UNKNOWN_PRODUCER_ID' } });
   expect(broker.requestsOf(api)).toMatchObject([{ retryAgeMs: -1 }, { retryAgeMs: -1 }, { retryAgeMs: positive() }]);
 });
+
+test('a retry names only a request that had succeeded before its first attempt', async () => {
+  const { broker, queue } = await start();
+  broker.failNext(AlterQueue, ErrorCode.REQUEST_TIMED_OUT);
+  await Promise.all([queue.cancel('retried'), queue.cancel('later')]);
+  expect(broker.requestsOf(AlterQueue).at(-1)).toMatchObject({ ids: ['retried'], confirmedRequestId: 0 });
+});

@@ -10,14 +10,21 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
 import { brokerError, hasCode } from '../kafka-error.ts';
 import { copyOf, requestsOf } from './job-records.ts';
-import { nextRequestId, noRetryAge, SentAttempts, type QueueLeader, type Send } from './queue-leader.ts';
+import {
+  nextRequestId,
+  noRetryAge,
+  SentAttempts,
+  type ConfirmedRequests,
+  type QueueLeader,
+  type WindowedSend,
+} from './queue-leader.ts';
 import type { MonitoredRequest, RequestMonitor } from './request-monitor.ts';
 import type { WindowedRequest } from './request-window.ts';
 
 interface SharedAddsHost {
   readonly cluster: Cluster;
   readonly monitor: RequestMonitor;
-  send<T>(request: WindowedRequest & MonitoredRequest, send: Send<T>): Promise<T>;
+  send<T>(request: WindowedRequest & MonitoredRequest, send: WindowedSend<T>): Promise<T>;
 }
 
 /** The indexes of the duplicates among a call's jobs. */
@@ -107,13 +114,14 @@ class SharedRequest {
     const timeoutMs = Math.max(...this.#calls.map(({ deadline }) => deadline.remainingMs));
     try {
       const deadline = this.#host.cluster.retryDeadline({ timeoutMs, signal: this.#abandoned.signal });
-      await this.#host.send({ queue, kind: 'add', action, deadline, isCanceled }, async (onRetry) =>
-        this.#onResponse(await this.#request(deadline, onRetry)),
+      await this.#host.send({ queue, kind: 'add', action, deadline, isCanceled }, async (onRetry, confirmed) =>
+        this.#onResponse(await this.#request(deadline, onRetry, confirmed)),
       );
     } catch (error) {
+      const hasExpired = hasCode(error, 'TIMED_OUT') && !hasCode((error as Error).cause, 'UNKNOWN_PRODUCER_ID');
       for (const call of this.#waiting.keys()) {
         this.#remove(call);
-        call.result.reject(hasCode(error, 'TIMED_OUT') ? this.#timedOut(call) : error);
+        call.result.reject(hasExpired ? this.#timedOut(call) : error);
       }
     }
   }
@@ -121,6 +129,7 @@ class SharedRequest {
   async #request(
     shared: RetryDeadline,
     reportFailure: (failure: unknown) => void,
+    confirmed: ConfirmedRequests,
   ): Promise<ResponseOf<typeof AddJobs>> {
     const { cluster } = this.#host;
     const { onProgress } = this.#host.monitor;
@@ -128,14 +137,15 @@ class SharedRequest {
     const records = Chunks.of(buildBatch({ records: calls.map(({ record }) => record) }));
     const request = { queue: this.#leader.name, requestId: nextRequestId(cluster), records, isShared: true };
     const hasCustomIds = calls.some(({ hasCustomId }) => hasCustomId);
-    const attempts = new SentAttempts(cluster);
+    const attempts = new SentAttempts(cluster, 'AddJobs', confirmed);
     const build = () => {
-      const isRetry = attempts.onSend() !== noRetryAge;
+      const retry = attempts.onSend();
       const withdrawn = calls.flatMap((call, index) => (this.#waiting.has(call) ? [] : index));
-      return { ...request, isRetry: isRetry && hasCustomIds, withdrawn };
+      return { ...request, ...retry, isRetry: retry.retryAgeMs !== noRetryAge && hasCustomIds, withdrawn };
     };
     const onRetry = (failure: unknown): void => {
       for (const { deadline } of this.#waiting.keys()) deadline.recordFailure(failure);
+      attempts.onFailure(failure);
       reportFailure(failure);
     };
     const response = await this.#leader.send(AddJobs, build, {
@@ -145,6 +155,7 @@ class SharedRequest {
       onRetry,
       onUploadProgress: onProgress,
     });
+    attempts.onSuccess(request.requestId);
     onProgress();
     return response;
   }

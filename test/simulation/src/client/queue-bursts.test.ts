@@ -155,3 +155,46 @@ test('close sends the waiting calls while they progress, and rejects them when t
     await closed;
   });
 });
+
+const burstCalls: Record<string, (queue: Queue, id: string) => Promise<unknown>> = {
+  addBulk: (queue) => queue.addBulk([{ value: 0 }, { value: 1 }]),
+  replace: (queue, id) => queue.add(0, { id, replace: true }),
+  cancel: (queue, id) => queue.cancel(id),
+};
+
+test.each(Object.entries(burstCalls))(
+  'a burst of %s calls survives a restart just after it has overwritten receipts',
+  async (_, call) => {
+    const { cluster, queue } = start();
+    cluster.shape('application', 'n1', { rttMs: 2, mbitPerSecond: 1000 });
+    await cluster.run(async () => {
+      await queue.setUp();
+      const calls = range(17_500).map((index) => call(queue, `${index}`));
+      const outcomes = Promise.allSettled(calls);
+      await calls[17_000];
+      cluster.sim.nodes[0]?.kill();
+      await cluster.sleep(1000);
+      cluster.sim.nodes[0]?.start();
+      expect((await outcomes).filter(({ status }) => status === 'rejected').length).toBe(0);
+    });
+  },
+);
+
+test.each([1, 2])('%i adds of one request fail if the leader has forgotten it, and do not run again', async (count) => {
+  const { cluster, queue } = start();
+  const other = cluster.client('other').queue('jobs');
+  await cluster.run(async () => {
+    await queue.add('first');
+    const responses = cluster.sim.network.link('n1', 'application');
+    responses.cut();
+    const outcomes = Promise.allSettled(range(count).map((id) => queue.add(0, { id: `${id}`, timeoutMs: 200_000 })));
+    await cluster.sleep(1000);
+    for (const id of range(count)) expect(await other.cancel(`${id}`)).toBe('waiting');
+    await Promise.all(range(16_384).map(() => other.addBulk([{ value: 0 }, { value: 1 }])));
+    await cluster.sleep(45_000);
+    responses.heal();
+    const reason = { code: 'TIMED_OUT', message: expect.stringContaining('no longer remembers') };
+    expect(await outcomes).toMatchObject(range(count).map(() => ({ reason })));
+    expect(await other.get('0')).toBeUndefined();
+  });
+});

@@ -84,12 +84,14 @@ export const AddJobs = api('AddJobs', {
     previousRequestId: int64({ default: 0, tag: 0 }),
     // Each job replaces an unfinished one with its ID. If that one is running, the new job waits for the run to end.
     replace: boolean({ default: false, tag: 1 }),
-    // In a retry with `replace`, the time since the first attempt, as in AlterQueue.
+    // In a retry, the time since the first attempt, as in AlterQueue.
     retryAgeMs: int32({ default: -1, tag: 2 }),
     // The jobs belong to different callers, so one job's error does not reject the others. Excludes `replace`.
     isShared: boolean({ default: false, tag: 3 }),
     // With `isShared`, the indexes of the records to skip, because their callers have stopped waiting.
     withdrawn: array(int32(), { tag: 4 }),
+    // As in AlterQueue, but it names an AddJobs request.
+    confirmedRequestId: int64({ default: 0, tag: 5 }),
   },
   response: {
     ...result,
@@ -274,6 +276,8 @@ export const AlterQueue = api('AlterQueue', {
     schedule: struct({ ...scheduleFields, template: bytes() }, { nullable: true, default: null }),
     // The user for whom a broker's console declares the schedule. This requires CLUSTER_ACTION, like an Envelope.
     owner: struct({ principal: string(), remoteAddress: string() }, { nullable: true, default: null }),
+    // In a retry, a request that succeeded before the first attempt. If its receipt remains, so do all later ones.
+    confirmedRequestId: int64({ default: 0, tag: 0 }),
   },
   // `count` is the number of jobs or schedules that were changed. With `hasMore`, a purge needs another request.
   response: {
