@@ -161,7 +161,8 @@ export class BatchingProducer implements Producer {
   readonly isIdempotent = (): boolean => this.#config.idempotent ?? false;
 
   readonly connect = async (): Promise<void> => {
-    this.#kafka = await this.#client.connect();
+    await this.#client.connect();
+    this.#kafka = this.#client.kafka;
     this.#events.emit('producer.connect', null);
   };
 

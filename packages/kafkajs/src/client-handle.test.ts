@@ -1,0 +1,17 @@
+import { Metadata, ScriptedBroker } from '@tidelog/client/testing/scripted-broker';
+import { expect, test } from 'vitest';
+import { Kafka, logLevel } from './index.ts';
+
+test.each(['producer', 'consumer', 'admin'] as const)(
+  'disconnect() of the %s neither waits for a pending connect() nor rejects it',
+  async (kind) => {
+    const broker = await ScriptedBroker.start();
+    const kafka = new Kafka({ brokers: [broker.address], logLevel: logLevel.NOTHING });
+    const client = kind === 'consumer' ? kafka.consumer({ groupId: 'billing' }) : kafka[kind]();
+    // The broker responds only after the disconnect.
+    const disconnected = broker.delayNext(Metadata, () => client.disconnect());
+    await Promise.all([client.connect(), disconnected]);
+    if ('send' in client)
+      await expect(client.send({ topic: 'orders', messages: [{ value: 'a' }] })).rejects.toThrow('disconnected');
+  },
+);
