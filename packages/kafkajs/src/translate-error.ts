@@ -58,7 +58,9 @@ export function failureOf(error: KafkaError): KafkaJSError {
       ? new KafkaJSError(message, { cause: error })
       : new KafkaJSNonRetriableError(message, { cause: error });
   }
-  return protocolError(ErrorCode[code as keyof typeof ErrorCode], message, retriable);
+  // Brokers report a fenced producer with the older code in the request versions that kafkajs uses.
+  const name = code === 'PRODUCER_FENCED' ? 'INVALID_PRODUCER_EPOCH' : code;
+  return protocolError(ErrorCode[name as keyof typeof ErrorCode], message, retriable);
 }
 
 /** Creates the kafkajs error for a broker's error code. */

@@ -63,7 +63,7 @@ test('a commit rejects if the producer was fenced', async () => {
   const { broker, transaction } = await begin();
   await transaction.send(record('bills'));
   broker.failNext(EndTxn, ErrorCode.PRODUCER_FENCED);
-  await expect(transaction.commit()).rejects.toThrow('PRODUCER_FENCED');
+  await expect(transaction.commit()).rejects.toMatchObject({ type: 'INVALID_PRODUCER_EPOCH' });
 });
 
 test('a transaction accepts nothing once its commit has begun', async () => {
