@@ -546,13 +546,26 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
     });
   }
 
-  /** @internal Returns the offsets that are processed but not committed, without visiting idle partitions. */
-  uncommittedOffsets(): OffsetToCommit[] {
-    const offsets = [...this.#runtime.buffers.uncommitted].flatMap(({ topic, partition, nextCommit, commits }) => {
-      if (nextCommit === undefined || nextCommit === commits.offset) return [];
-      return { topic: topic.name, partition, offset: nextCommit };
+  /**
+   * @internal Returns the offsets that are processed but not committed, without visiting idle partitions. `resolved`
+   * can replace the processed offset of a `<topic>-<partition>` whose handler is running.
+   */
+  uncommittedOffsets(resolved?: (name: string) => number | undefined): (OffsetToCommit & { committed: number })[] {
+    const offsets = [...this.#runtime.buffers.uncommitted].flatMap((buffer) => {
+      const { topic, partition, name, nextCommit, commits } = buffer;
+      const offset = resolved?.(name) ?? nextCommit;
+      if (offset === undefined || offset === commits.offset) return [];
+      return { topic: topic.name, partition, offset, committed: commits.offset };
     });
     return offsets.sort((one, other) => one.partition - other.partition);
+  }
+
+  /**
+   * @internal Returns a value that changes when a partition is repositioned or assigned again. Undefined if the
+   * partition is not assigned.
+   */
+  sourceOf(topic: string, partition: number): object | undefined {
+    return this.#runtime.buffers.get(topic, partition)?.source;
   }
 
   /** @internal Returns true if the lag is 0 in all partitions that `isRead` selects, without visiting idle ones. */

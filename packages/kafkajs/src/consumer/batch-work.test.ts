@@ -101,3 +101,36 @@ test('a consumer without a handler commits no message', async () => {
   await ended;
   expect(await committedAtStop()).toBe(0);
 });
+
+test('a late resolveOffset does not move a partition that the consumer has lost and regained', async () => {
+  const { broker, consumer, committedAtStop } = await scriptedConsumer();
+  const payloads: EachBatchPayload[] = [];
+  const eachBatch = (payload: EachBatchPayload): Promise<void> => {
+    payloads.push(payload);
+    payload.pause();
+    return Promise.resolve();
+  };
+  await consumer.run({ eachBatch, eachBatchAutoResolve: false });
+  await expect.poll(() => consumer.paused(), { interval: 1 }).toHaveLength(1);
+  expect(payloads[0]?.isStale()).toBe(false);
+  broker.assign([]);
+  await expect.poll(() => consumer.paused(), { interval: 1 }).toHaveLength(0);
+  broker.assign([0]);
+  await expect.poll(() => consumer.paused(), { interval: 1 }).toHaveLength(1);
+  payloads[0]?.resolveOffset('2');
+  expect([payloads[0]?.isStale(), await committedAtStop()]).toEqual([true, 0]);
+});
+
+test('heartbeat() commits the resolved offsets of a handler whose partition is being revoked', async () => {
+  const { broker, consumer } = await scriptedConsumer();
+  const committed = Promise.withResolvers<unknown>();
+  const eachBatch = async ({ resolveOffset, isStale, heartbeat }: EachBatchPayload): Promise<void> => {
+    resolveOffset('1');
+    broker.assign([]);
+    await expect.poll(isStale, { interval: 1 }).toBe(true);
+    await heartbeat();
+    committed.resolve(broker.commits.get('orders-0')?.committedOffset);
+  };
+  await consumer.run({ eachBatch });
+  expect(await committed.promise).toBe(2);
+});

@@ -8,7 +8,7 @@ export type Batch = {
   topic: string;
   /** The partition number. */
   partition: number;
-  /** The partition's end offset. With read_committed isolation this is the last stable offset. */
+  /** The partition's high watermark, which counts the messages of open transactions too. */
   highWatermark: string;
   /** The messages in offset order. */
   messages: KafkaMessage[];
@@ -25,21 +25,24 @@ export type Batch = {
 };
 
 /** @internal */
-export type BatchContent = Pick<ConsumerBatch<Message>, 'topic' | 'partition' | 'messages' | 'lag' | 'endOffset'>;
+export type BatchContent = Pick<
+  ConsumerBatch<Message>,
+  'topic' | 'partition' | 'messages' | 'lag' | 'endOffset' | 'highWatermark'
+>;
 
 /** @internal */
-export function kafkaBatch({ topic, partition, messages, lag, endOffset }: BatchContent): Batch {
+export function kafkaBatch({ topic, partition, messages, lag, endOffset, highWatermark }: BatchContent): Batch {
   const first = messages[0]?.offset ?? 0;
   const last = Math.max(messages.at(-1)?.offset ?? 0, endOffset - lag - 1);
   return {
     topic,
     partition,
-    highWatermark: String(endOffset),
+    highWatermark: String(highWatermark),
     messages: messages.map(kafkaMessage),
     isEmpty: () => messages.length === 0,
     firstOffset: () => String(first),
     lastOffset: () => String(last),
-    offsetLag: () => String(lag),
-    offsetLagLow: () => String(last - first + lag),
+    offsetLag: () => String(highWatermark - 1 - last),
+    offsetLagLow: () => String(highWatermark - 1 - first),
   };
 }

@@ -235,7 +235,7 @@ test('run resolves for a KIP-848 member whose pattern matches no topic', async (
   await consumer.disconnect();
 });
 
-test('uncommittedOffsets omits offsets below an explicit commit', async () => {
+test('as in kafkajs, uncommittedOffsets lists a position below an explicit commit', async () => {
   await filled('ahead', 1);
   const consumer = await consumerOf('ahead');
   let uncommitted: unknown;
@@ -245,7 +245,7 @@ test('uncommittedOffsets omits offsets below an explicit commit', async () => {
       uncommitted = payload.uncommittedOffsets();
     },
   });
-  expect(uncommitted).toEqual({ topics: [] });
+  expect(uncommitted).toEqual({ topics: [{ topic: 'ahead', partitions: [{ partition: 0, offset: '0' }] }] });
 });
 
 test('run without a handler leaves all messages unprocessed', async () => {

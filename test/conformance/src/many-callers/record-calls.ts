@@ -128,7 +128,7 @@ function sharing(prepare: (consumer: Consumer, setting: Setting) => Calls): Row[
   };
 }
 
-export const consumerCalls: Table<Consumer, 'commitAny' | 'isCaughtUp' | 'finishClose'> = {
+export const consumerCalls: Table<Consumer, 'commitAny' | 'isCaughtUp' | 'sourceOf' | 'finishClose'> = {
   run: reading((consumer) => firstOf(consumer, (onValue) => consumer.run(({ value }) => onValue(value)))),
   runBatches: reading((consumer) =>
     firstOf(consumer, (onValue) => consumer.runBatches(({ messages }) => onValue(messages[0]?.value))),

@@ -21,6 +21,7 @@ export interface CommitterOptions {
   readonly member: () => ConsumerGroupMetadata;
   readonly buffers: AssignedPartitions;
   readonly isTransacting: () => boolean;
+  readonly keptCommits: ReadonlySet<string> | undefined;
 }
 
 export interface Committed {
@@ -110,7 +111,6 @@ export class Committer {
 
   /** Commits the given offsets, even if they are lower than the current ones. */
   commitTo(offsets: readonly Committed[]): Promise<KafkaError | undefined> {
-    for (const { buffer, offset } of offsets) buffer.commits.onRequested(offset);
     const call: ExplicitCommit = { offsets, former: this.#options.member() };
     const consecutive = this.#consecutive.add(call);
     return this.#enqueue(async () => {
@@ -195,7 +195,7 @@ export class Committer {
     const found: Committed[] = [];
     for (const buffer of buffers) {
       const offset = buffer.nextCommit;
-      if (offset === undefined) continue;
+      if (offset === undefined || this.#options.keptCommits?.has(buffer.name) === true) continue;
       if (offset !== buffer.commits.offset) found.push({ buffer, offset, source: buffer.source });
       else if (mayExpire && (this.#committedAt.get(buffer) ?? -Infinity) <= recommitUpTo)
         found.push({ buffer, offset, metadata: buffer.commits.metadata });

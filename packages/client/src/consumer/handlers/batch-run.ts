@@ -30,6 +30,8 @@ export type BatchHandler<M> = (batch: M extends unknown ? ConsumerBatch<M> : nev
 export interface ConsumerBatch<M> extends MessageBatch<M> {
   /** The partition's end offset as of the last fetch. With read_committed, this is the last stable offset. */
   readonly endOffset: number;
+  /** @internal The partition's high watermark as of the last fetch. */
+  readonly highWatermark: number;
   /** True if the partition was revoked or a seek moved its position. The handler should skip the remaining messages. */
   readonly isStale: boolean;
   /**
@@ -45,6 +47,7 @@ type AnyMessage = Message<unknown, unknown>;
 
 class HandledBatch extends ReceivedBatch<AnyMessage> implements ConsumerBatch<AnyMessage> {
   readonly endOffset: number;
+  readonly highWatermark: number;
   readonly #call: HandlerCall;
   readonly #lease: RecordLease;
   readonly #lastOffset: number;
@@ -54,6 +57,7 @@ class HandledBatch extends ReceivedBatch<AnyMessage> implements ConsumerBatch<An
     // The handler may sort or drain its array. Retries and dead-lettering need the original.
     super(call, lease, [...messages]);
     this.endOffset = Math.max(lease.end, lease.buffer.fetch.endOffset ?? 0);
+    this.highWatermark = Math.max(this.endOffset, lease.buffer.fetch.highWatermark);
     this.#call = call;
     this.#lease = lease;
     this.#lastOffset = messages.at(-1)?.offset ?? -1;
