@@ -44,6 +44,7 @@ const modelTests = [
   'packages/broker/src/replication/core/invariants.test.ts',
   'packages/coordinator/src/group/core/group-random.test.ts',
   'packages/coordinator/src/group/core/classic/classic-random.test.ts',
+  'test/conformance/src/kafkajs-programs/kafkajs-programs.integration.test.ts',
 ];
 
 const run = (runner: string, ...args: readonly string[]): string[] => [
