@@ -39,18 +39,23 @@ function callsOf(random: Random): Record<string, AdminCall> {
       void (await admin.createPartitions({ topicPartitions: [{ topic: name, count }], validateOnly })),
     [`alterConfigs ${configEntries[0]?.name}`]: async (admin, name) =>
       void (await admin.alterConfigs({ validateOnly, resources: [{ ...own(name), configEntries }] })),
-    describeConfigs: (admin, name) =>
-      admin.describeConfigs({ includeSynonyms: false, resources: [{ ...own(name), configNames: ['retention.ms'] }] }),
+    // Only the drop-in returns the declared `throttleTime`.
+    describeConfigs: async (admin, name) => {
+      const resources = [{ ...own(name), configNames: ['retention.ms'] }];
+      return (await admin.describeConfigs({ includeSynonyms: false, resources })).resources;
+    },
     listTopics: async (admin, name) => (await admin.listTopics()).includes(name),
     deleteTopics: (admin, name) => admin.deleteTopics({ topics: [name] }),
   };
 }
 
 export function adminProgram(random: Random): (readonly [string, AdminCall])[] {
-  const calls = Array.from({ length: 8 }, () => pick(random, Object.entries(callsOf(random))));
+  const drawn = Array.from({ length: 12 }, () => pick(random, Object.entries(callsOf(random))));
+  // kafkajs runs a consumer for five seconds to set offsets, so a program does that only once.
+  const setsOffsets = drawn.filter(([description]) => description.includes('setOffsets'));
+  const calls = drawn.filter((call) => setsOffsets.indexOf(call) <= 0);
   const create: AdminCall = (admin, topic) => admin.createTopics({ topics: [{ topic }], waitForLeaders: false });
-  // Calls for a missing topic are slow, because they retry.
-  return random.below(8) === 0 ? calls : [['createTopics', create], ...calls];
+  return random.below(4) === 0 ? calls : [['createTopics', create], ...calls];
 }
 
 /** Returns the outcome of each call. */
