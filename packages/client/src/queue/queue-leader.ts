@@ -30,15 +30,6 @@ interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'ret
 /** Sends a request until it has an outcome, and passes each failed attempt to `onRetry`. */
 export type Send<Result> = (onRetry: (failure: unknown) => void) => Promise<Result>;
 
-/** For each API, the ID of the latest request to one queue that has succeeded, or 0. */
-export type ConfirmedRequests = Record<'AddJobs' | 'AlterQueue', number>;
-
-/** Like `Send`, for a request in a `RequestWindow`. */
-export type WindowedSend<Result> = (
-  onRetry: (failure: unknown) => void,
-  confirmed: ConfirmedRequests,
-) => Promise<Result>;
-
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
 
 /** Returns the random ID by which the leader recognizes the retries of a request. */
@@ -49,18 +40,32 @@ export const noRetryAge = -1;
 /** The leader returns these errors before it applies a request. */
 const rejections = ['CONCURRENT_TRANSACTIONS', 'OPERATION_NOT_ATTEMPTED', 'THROTTLING_QUOTA_EXCEEDED'] as const;
 
+/** Bounds the client's memory. Without a confirmed request, the leader judges a retry by its age alone. */
+const maxConfirmedRequests = 1024;
+
+/**
+ * The ID of the latest request that has succeeded, by API and queue. An entry outlives its request, because the next one
+ * may start only afterward.
+ */
+export type ConfirmedRequests = Map<string, number>;
+
+interface SentAttemptsHost {
+  readonly cluster: Cluster;
+  readonly confirmed: ConfirmedRequests;
+}
+
 /** Tracks the attempts of one request that may have taken effect. Those that were never sent have not. */
 export class SentAttempts {
   readonly #cluster: Cluster;
-  readonly #api: keyof ConfirmedRequests;
+  readonly #key: string;
   readonly #confirmed: ConfirmedRequests;
   #count = 0;
   #firstAt: Millis = 0;
   #confirmedBeforeFirst = 0;
 
-  constructor(cluster: Cluster, api: keyof ConfirmedRequests, confirmed: ConfirmedRequests) {
+  constructor({ cluster, confirmed }: SentAttemptsHost, api: Api, queue: string) {
     this.#cluster = cluster;
-    this.#api = api;
+    this.#key = `${api.name} ${queue}`;
     this.#confirmed = confirmed;
   }
 
@@ -70,12 +75,13 @@ export class SentAttempts {
     if (this.#count++ > 0)
       return { retryAgeMs: Math.ceil(now - this.#firstAt), confirmedRequestId: this.#confirmedBeforeFirst };
     this.#firstAt = now;
-    this.#confirmedBeforeFirst = this.#confirmed[this.#api];
+    this.#confirmedBeforeFirst = this.#confirmed.get(this.#key) ?? 0;
     return { retryAgeMs: noRetryAge, confirmedRequestId: 0 };
   }
 
   onSuccess(requestId: number): void {
-    this.#confirmed[this.#api] = requestId;
+    if (this.#confirmed.size >= maxConfirmedRequests && !this.#confirmed.has(this.#key)) this.#confirmed.clear();
+    this.#confirmed.set(this.#key, requestId);
   }
 
   onFailure(failure: unknown): void {

@@ -16,15 +16,16 @@ import {
   SentAttempts,
   type ConfirmedRequests,
   type QueueLeader,
-  type WindowedSend,
+  type Send,
 } from './queue-leader.ts';
 import type { MonitoredRequest, RequestMonitor } from './request-monitor.ts';
 import type { WindowedRequest } from './request-window.ts';
 
 interface SharedAddsHost {
   readonly cluster: Cluster;
+  readonly confirmed: ConfirmedRequests;
   readonly monitor: RequestMonitor;
-  send<T>(request: WindowedRequest & MonitoredRequest, send: WindowedSend<T>): Promise<T>;
+  send<T>(request: WindowedRequest & MonitoredRequest, send: Send<T>): Promise<T>;
 }
 
 /** The indexes of the duplicates among a call's jobs. */
@@ -114,8 +115,8 @@ class SharedRequest {
     const timeoutMs = Math.max(...this.#calls.map(({ deadline }) => deadline.remainingMs));
     try {
       const deadline = this.#host.cluster.retryDeadline({ timeoutMs, signal: this.#abandoned.signal });
-      await this.#host.send({ queue, kind: 'add', action, deadline, isCanceled }, async (onRetry, confirmed) =>
-        this.#onResponse(await this.#request(deadline, onRetry, confirmed)),
+      await this.#host.send({ queue, kind: 'add', action, deadline, isCanceled }, async (onRetry) =>
+        this.#onResponse(await this.#request(deadline, onRetry)),
       );
     } catch (error) {
       const hasExpired = hasCode(error, 'TIMED_OUT') && !hasCode((error as Error).cause, 'UNKNOWN_PRODUCER_ID');
@@ -129,7 +130,6 @@ class SharedRequest {
   async #request(
     shared: RetryDeadline,
     reportFailure: (failure: unknown) => void,
-    confirmed: ConfirmedRequests,
   ): Promise<ResponseOf<typeof AddJobs>> {
     const { cluster } = this.#host;
     const { onProgress } = this.#host.monitor;
@@ -137,7 +137,7 @@ class SharedRequest {
     const records = Chunks.of(buildBatch({ records: calls.map(({ record }) => record) }));
     const request = { queue: this.#leader.name, requestId: nextRequestId(cluster), records, isShared: true };
     const hasCustomIds = calls.some(({ hasCustomId }) => hasCustomId);
-    const attempts = new SentAttempts(cluster, 'AddJobs', confirmed);
+    const attempts = new SentAttempts(this.#host, AddJobs, request.queue);
     const build = () => {
       const retry = attempts.onSend();
       const withdrawn = calls.flatMap((call, index) => (this.#waiting.has(call) ? [] : index));

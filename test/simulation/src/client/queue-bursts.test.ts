@@ -198,3 +198,22 @@ test.each([1, 2])('%i adds of one request fail if the leader has forgotten it, a
     expect(await other.get('0')).toBeUndefined();
   });
 });
+
+test('adds that are awaited one by one survive a restart while another client overwrites receipts', async () => {
+  const { cluster, kafka, link } = start();
+  const other = cluster.client('other').queue('jobs');
+  await cluster.run(async () => {
+    await other.setUp();
+    await Promise.all(range(16_384).map(() => other.addBulk([{ value: 0 }, { value: 1 }])));
+    await kafka.queue('jobs').add('confirmed');
+    link.cut();
+    const added = kafka.queue('jobs').add('retried');
+    await cluster.sleep(10);
+    cluster.sim.nodes[0]?.kill();
+    link.heal();
+    await cluster.sleep(1000);
+    cluster.sim.nodes[0]?.start();
+    await added;
+    expect(await other.describe()).toMatchObject({ waiting: 2 * 16_384 + 2 });
+  });
+});
