@@ -1,13 +1,11 @@
 /** Generates and runs programs of admin calls. Each run has its own group and topic. */
 import type { Random } from '@tidelog/base';
-import type { Admin } from '@tidelog/kafkajs';
+import { ConfigResourceTypes, type Admin } from '@tidelog/kafkajs';
 import { pick } from './consumer-programs.ts';
 import { firstTimestamp, outcomeOf, topicNames, type Fixture, type Library } from './topics.ts';
 
 /** `name` is the name of the run's own group and topic. */
 type AdminCall = (admin: Admin, name: string) => Promise<unknown>;
-
-const topicResource = 2;
 
 function callsOf(random: Random): Record<string, AdminCall> {
   const topic = pick(random, [...topicNames, 'open', 'open']);
@@ -17,7 +15,7 @@ function callsOf(random: Random): Record<string, AdminCall> {
   const validateOnly = random.below(4) === 0;
   const earliest = random.below(3) === 0;
   const configEntries = [{ name: pick(random, ['retention.ms', 'retention.ms', 'no.such.key']), value: '1000000' }];
-  const own = (name: string) => ({ type: topicResource, name });
+  const own = (name: string) => ({ type: ConfigResourceTypes.TOPIC, name });
   return {
     [`fetchTopicOffsets ${topic}`]: (admin) => admin.fetchTopicOffsets(topic),
     [`fetchTopicOffsetsByTimestamp ${topic} ${timestamp}`]: (admin) =>

@@ -17,7 +17,7 @@ export type Call =
   | { readonly call: 'disconnect'; readonly api: string; readonly when: 'before' | 'after' };
 
 /** How a handler ends. After `pause`, a timer resolves `lateOffset` and resumes the partition. */
-export type Ending =
+type Ending =
   | { readonly end: 'return' | 'throw' | 'crash' | 'stop' }
   | { readonly end: 'seek' | 'seekAndThrow'; readonly offset: number }
   | { readonly end: 'pause'; readonly lateOffset: number | undefined };
@@ -45,8 +45,8 @@ export function consumerProgram(random: Random): ConsumerProgram {
   const handler = pick(random, ['eachMessage', 'eachBatch', 'eachBatch'] as const);
   const config = {
     autoCommit: pick(random, [true, true, false]),
-    autoCommitThreshold: pick(random, [undefined, undefined, 0, 1, 1, 3]),
-    autoCommitInterval: pick(random, [undefined, undefined, undefined, 0, 3_600_000]),
+    autoCommitThreshold: pick(random, [null, null, 0, 1, 1, 3]),
+    autoCommitInterval: pick(random, [null, null, null, 0, 3_600_000]),
     eachBatchAutoResolve: pick(random, [true, false, false]),
     partitionsConsumedConcurrently: pick(random, [1, 2]),
   };

@@ -217,7 +217,7 @@ export class ConsumerRun {
         return await sleep(150);
       case 'expel':
         return await cluster.rebalance(this.#groupId);
-      case 'disconnect':
+      default:
         return void cluster.intercept({ api: call.api, clientId: this.#groupId, times: 1, disconnect: call.when });
     }
   }
@@ -245,8 +245,9 @@ export class ConsumerRun {
       });
       if (end === 'commit') state.reached = Math.max(state.reached, offset);
       await transaction[end]();
+      if (end === 'abort' || this.#program.hasFaults) return;
       // The group coordinator receives the marker after the transaction has returned.
-      while (end === 'commit' && !this.#program.hasFaults && (await this.#committed())[state.partition] !== offset);
+      while ((await this.#committed())[state.partition] !== offset) await sleep(5);
     };
     const result = this.#transactions.then(run, run);
     this.#transactions = result;
