@@ -134,3 +134,29 @@ test('heartbeat() commits the resolved offsets of a handler whose partition is b
   await consumer.run({ eachBatch });
   expect(await committed.promise).toBe(2);
 });
+
+/** Returns a consumer whose first batch was auto-resolved, and that batch's `resolveOffset`. */
+async function afterAutoResolve(maxWaitTimeInMs: number) {
+  const scripted = await scriptedConsumer({ maxWaitTimeInMs });
+  const { consumer } = scripted;
+  const payloads: EachBatchPayload[] = [];
+  const ended = new Promise((resolve) => void consumer.on(consumer.events.END_BATCH_PROCESS, resolve));
+  await consumer.run({ eachBatch: (payload) => Promise.resolve(void payloads.push(payload)) });
+  await ended;
+  const firstOffsets = () => payloads.map(({ batch }) => batch.firstOffset());
+  return { ...scripted, firstOffsets, resolveOffset: (offset: string) => payloads[0]?.resolveOffset(offset) };
+}
+
+test('a late resolveOffset does not repeat an auto-resolved batch while new messages arrive', async () => {
+  const { broker, firstOffsets, resolveOffset, committedAtStop } = await afterAutoResolve(60_000);
+  resolveOffset('0');
+  broker.append('orders-0', 'd');
+  await expect.poll(firstOffsets, { interval: 1 }).toHaveLength(2);
+  expect([firstOffsets(), await committedAtStop()]).toEqual([['0', '3'], 4]);
+});
+
+test('a late resolveOffset steps back into an auto-resolved batch if no message arrives', async () => {
+  const { firstOffsets, resolveOffset } = await afterAutoResolve(10);
+  resolveOffset('0');
+  await expect.poll(firstOffsets, { interval: 1 }).toEqual(['0', '1']);
+});
