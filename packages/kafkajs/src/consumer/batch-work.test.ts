@@ -160,3 +160,13 @@ test('a late resolveOffset steps back into an auto-resolved batch if no message 
   resolveOffset('0');
   await expect.poll(firstOffsets, { interval: 1 }).toEqual(['0', '1']);
 });
+
+test('a seek keeps the manual commit of another partition', async () => {
+  const { broker, consumer, committedAtStop } = await scriptedConsumer();
+  broker.assign([0, 1]);
+  await consumer.run({ eachMessage: () => Promise.resolve() });
+  await expect.poll(() => broker.commits.get('orders-0')?.committedOffset, { interval: 1 }).toBe(3);
+  await consumer.commitOffsets([{ ...orders0, offset: '1' }]);
+  consumer.seek({ topic: 'orders', partition: 1, offset: '0' });
+  expect(await committedAtStop()).toBe(1);
+});
