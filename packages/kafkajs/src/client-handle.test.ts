@@ -1,5 +1,6 @@
 import { Metadata, ScriptedBroker } from '@tidelog/client/testing/scripted-broker';
 import { expect, test } from 'vitest';
+import { ClientHandle } from './client-handle.ts';
 import { Kafka, logLevel } from './index.ts';
 
 test.each(['producer', 'consumer', 'admin'] as const)(
@@ -15,3 +16,12 @@ test.each(['producer', 'consumer', 'admin'] as const)(
       await expect(client.send({ topic: 'orders', messages: [{ value: 'a' }] })).rejects.toThrow('disconnected');
   },
 );
+
+test('a connect() that succeeds after disconnect() closes its client', async () => {
+  const broker = await ScriptedBroker.start();
+  const config = { brokers: [broker.address], logLevel: logLevel.NOTHING };
+  const logger = new Kafka(config).logger();
+  const handle = new ClientHandle({ config, logger, retry: undefined, metadataMaxAge: undefined }, []);
+  const [kafka] = await Promise.all([handle.connect(), handle.disconnect()]);
+  expect(kafka.cluster.isClosed).toBe(true);
+});

@@ -170,3 +170,20 @@ test('a seek keeps the manual commit of another partition', async () => {
   consumer.seek({ topic: 'orders', partition: 1, offset: '0' });
   expect(await committedAtStop()).toBe(1);
 });
+
+test("the commit after a batch keeps the commit of another partition's running handler", async () => {
+  const { broker, consumer } = await scriptedConsumer();
+  broker.assign([0, 1]);
+  const committed = (name: string) => broker.commits.get(name)?.committedOffset;
+  const found = Promise.withResolvers<unknown>();
+  const eachBatch = async (payload: EachBatchPayload): Promise<void> => {
+    if (payload.batch.partition === 1) return;
+    payload.resolveOffset('1');
+    await payload.commitOffsetsIfNecessary(payload.uncommittedOffsets());
+    broker.append('orders-1', 'x');
+    await expect.poll(() => committed('orders-1'), { interval: 1 }).toBe(1);
+    found.resolve(committed('orders-0'));
+  };
+  await consumer.run({ eachBatch, partitionsConsumedConcurrently: 2 });
+  expect(await found.promise).toBe(2);
+});
