@@ -147,8 +147,8 @@ function enqueueStep(lanes: readonly Lane[], kind: CallKind): Step {
 }
 
 /**
- * Sends the latest call that still waits. If it fails, for example by its own signal, the one before it follows. Rejects
- * if none succeeds.
+ * Sends the latest call that still waits. If it fails, for example by its own signal, the one before it follows.
+ * Rejects if none succeeds.
  */
 async function sendLatest(calls: WaitingCall[]): Promise<void> {
   let failure: unknown;

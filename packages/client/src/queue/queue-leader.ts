@@ -44,8 +44,8 @@ const rejections = ['CONCURRENT_TRANSACTIONS', 'OPERATION_NOT_ATTEMPTED', 'THROT
 const maxConfirmedRequests = 1024;
 
 /**
- * The ID of the latest request that has succeeded, by API and queue. An entry outlives its request, because the next one
- * may start only afterward.
+ * The ID of the latest request that has succeeded, by API and queue. An entry outlives its request, because the next
+ * one may start only afterward.
  */
 export type ConfirmedRequests = Map<string, number>;
 

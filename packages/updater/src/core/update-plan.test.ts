@@ -89,7 +89,7 @@ test('an overloaded cluster without a ready pod is not restarted, and the update
   );
 });
 
-test('in no state of three pods does the updater delete a running pod with another one while a quorum can exist', () => {
+test('the updater never deletes a running pod with another one of three while a quorum can exist', () => {
   const all = Object.keys(states) as State[];
   const isRunning = (state: State): boolean => states[state].kind === 'ready' || 'isRunning' in states[state];
   for (const pods of all.flatMap((a) => all.flatMap((b) => all.map((c) => [a, b, c])))) {

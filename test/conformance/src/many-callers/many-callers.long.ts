@@ -1,7 +1,7 @@
 /**
- * Makes each public call of the producer, consumer, queue and admin client from many callers at once: on a resource that
- * does not exist yet, and while the only broker is killed and restarted. Each call must get its own correct result or
- * a documented error, and the client must release its memory afterward.
+ * Makes each public call of the producer, consumer, queue and admin client from many callers at once: on a resource
+ * that does not exist yet, and while the only broker is killed and restarted. Each call must get its own correct result
+ * or a documented error, and the client must release its memory afterward.
  */
 import { setImmediate } from 'node:timers/promises';
 import { silentLogger } from '@tidelog/base';

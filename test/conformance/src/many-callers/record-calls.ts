@@ -80,7 +80,7 @@ async function fill({ kafka, name, callers }: Setting): Promise<void> {
   );
 }
 
-/** A consumer has one reader, so each caller has its own. `read` resolves with the first value, which may come later. */
+/** A consumer has one reader, so each caller has its own. `read` resolves with the first value that arrives. */
 function reading(read: (consumer: Consumer, setting: Setting, group: string) => Promise<unknown>): Row {
   return occasional(async (setting) => {
     const { kafka, name, exists } = setting;

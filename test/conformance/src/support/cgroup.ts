@@ -1,4 +1,4 @@
-/** Limits the CPU, the memory and the disk of a process, as a container runtime does. Needs root on Linux, and cgroup v1. */
+/** Limits the CPU, the memory and the disk of a process, as a container runtime does. Needs root and cgroup v1. */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';

@@ -239,7 +239,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     });
   });
 
-  test('a replay of an ordinary topic takes an end, rejects its own topic and warns about a compacted target', async () => {
+  test('a replay of a topic takes an end, rejects the same topic and warns about a compacted target', async () => {
     await kafka.admin.createTopics({ plain: {}, table: { config: { 'cleanup.policy': 'compact' } } });
     await kafka.producer().send(
       'plain',

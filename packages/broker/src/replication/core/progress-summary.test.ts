@@ -30,7 +30,7 @@ test('a broker whose event loop was delayed reports itself as slow for one timeo
   expect([slowAt(0, 1000), slowAt(3500, 0), slowAt(4000, 0)]).toEqual([[1], [1], []]);
 });
 
-test('a disk delay of a quarter of the timeout is remembered for eight timeouts, unless the disk did not cause it', () => {
+test('a delay of a quarter of the timeout is remembered for eight timeouts, if the disk caused it', () => {
   const summary = new ProgressSummary(1);
   const isSlowAt = (now: number, waitedMs: number, maxStallMs?: number): boolean => {
     reportOf(() => summary.addDiskDelay(waitedMs, maxStallMs), { summary, now });

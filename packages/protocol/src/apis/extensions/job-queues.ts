@@ -260,7 +260,7 @@ export const AlterQueue = api('AlterQueue', {
     action: int8(),
     // A random number. A request with the ID of a recent one changes nothing and gets the same response.
     requestId: int64({ default: 0 }),
-    // In a retry, the time since the first attempt. The error is UNKNOWN_PRODUCER_ID if the leader may have forgotten it.
+    // In a retry, the time since the first attempt. A leader that may have forgotten it returns UNKNOWN_PRODUCER_ID.
     retryAgeMs: int32({ default: -1 }),
     // The jobs or schedules. Without IDs, REDRIVE applies to the oldest `maxJobs` jobs.
     ids: array(string(), { nullable: true, default: null }),
