@@ -161,6 +161,15 @@ test('a late resolveOffset steps back into an auto-resolved batch if no message 
   await expect.poll(firstOffsets, { interval: 1 }).toEqual(['0', '1']);
 });
 
+test('a late resolveOffset steps back into an auto-resolved batch if the partition is then paused', async () => {
+  const { broker, consumer, firstOffsets, resolveOffset } = await afterAutoResolve(60_000);
+  resolveOffset('0');
+  consumer.pause([{ topic: 'orders' }]);
+  broker.append('orders-0', 'd');
+  consumer.resume([{ topic: 'orders' }]);
+  await expect.poll(() => firstOffsets()[1], { interval: 1 }).toBe('1');
+});
+
 test('a seek keeps the manual commit of another partition', async () => {
   const { broker, consumer, committedAtStop } = await scriptedConsumer();
   broker.assign([0, 1]);

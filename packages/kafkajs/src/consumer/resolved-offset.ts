@@ -72,7 +72,12 @@ export class ResolvedOffset {
     const position = this.#deferred?.position ?? this.#next;
     if (this.#isInBatch || position === undefined || offset + 1 >= position) return this.resolve(offset);
     this.#next = Math.max(0, offset + 1);
-    this.#deferred ??= { position, timer: setTimeout(() => this.resolve((this.#next ?? position) - 1), delayMs) };
+    this.#deferred ??= { position, timer: setTimeout(() => this.applyDeferred(), delayMs) };
+  }
+
+  /** Moves the partition now if `resolveAfter` is waiting. */
+  applyDeferred(): void {
+    if (this.#deferred !== undefined && this.#next !== undefined) this.resolve(this.#next - 1);
   }
 
   /** Makes the partition continue after the resolved offset. `offsets` are the first and the last of the batch. */
