@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { realTime } from '@tidelog/client';
+import { expect, test, vi } from 'vitest';
 import type { Consumer, ConsumerRunConfig, EachBatchPayload, EachMessagePayload } from '../index.ts';
 import { orders0, scriptedConsumer } from '../testing/scripted-clients.ts';
 
@@ -168,6 +169,15 @@ test('a late resolveOffset steps back into an auto-resolved batch if the partiti
   broker.append('orders-0', 'd');
   consumer.resume([{ topic: 'orders' }]);
   await expect.poll(() => firstOffsets()[1], { interval: 1 }).toBe('1');
+});
+
+test('a stop cancels the timer of a late resolveOffset', async () => {
+  const { resolveOffset, committedAtStop } = await afterAutoResolve(60_000);
+  const cancel = vi.fn<() => void>();
+  const after = vi.spyOn(realTime, 'after').mockReturnValueOnce({ cancel });
+  resolveOffset('0');
+  after.mockRestore();
+  expect([await committedAtStop(), cancel.mock.calls.length]).toEqual([3, 1]);
 });
 
 test('a seek keeps the manual commit of another partition', async () => {
