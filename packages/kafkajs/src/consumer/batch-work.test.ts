@@ -1,5 +1,4 @@
-import { realTime } from '@tidelog/client';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Consumer, ConsumerRunConfig, EachBatchPayload, EachMessagePayload } from '../index.ts';
 import { orders0, scriptedConsumer } from '../testing/scripted-clients.ts';
 
@@ -136,48 +135,48 @@ test('heartbeat() commits the resolved offsets of a handler whose partition is b
   expect(await committed.promise).toBe(2);
 });
 
-/** Returns a consumer whose first batch was auto-resolved, and that batch's `resolveOffset`. */
-async function afterAutoResolve(maxWaitTimeInMs: number) {
-  const scripted = await scriptedConsumer({ maxWaitTimeInMs });
+/** Returns a consumer whose first batch was auto-resolved, and the payloads of its batches. */
+async function afterAutoResolve(config: ConsumerRunConfig = {}) {
+  const scripted = await scriptedConsumer({ maxWaitTimeInMs: 60_000 });
   const { consumer } = scripted;
   const payloads: EachBatchPayload[] = [];
   const ended = new Promise((resolve) => void consumer.on(consumer.events.END_BATCH_PROCESS, resolve));
-  await consumer.run({ eachBatch: (payload) => Promise.resolve(void payloads.push(payload)) });
+  await consumer.run({ ...config, eachBatch: (payload) => Promise.resolve(void payloads.push(payload)) });
   await ended;
-  const firstOffsets = () => payloads.map(({ batch }) => batch.firstOffset());
-  return { ...scripted, firstOffsets, resolveOffset: (offset: string) => payloads[0]?.resolveOffset(offset) };
+  return { ...scripted, payloads };
 }
 
-test('a late resolveOffset does not repeat an auto-resolved batch while new messages arrive', async () => {
-  const { broker, firstOffsets, resolveOffset, committedAtStop } = await afterAutoResolve(60_000);
-  resolveOffset('0');
+test('a late resolveOffset steps back into an auto-resolved batch even if a new message arrives', async () => {
+  const { broker, payloads } = await afterAutoResolve();
+  payloads[0]?.resolveOffset('0');
   broker.append('orders-0', 'd');
-  await expect.poll(firstOffsets, { interval: 1 }).toHaveLength(2);
-  expect([firstOffsets(), await committedAtStop()]).toEqual([['0', '3'], 4]);
+  await expect.poll(() => payloads[1]?.batch.firstOffset(), { interval: 1 }).toBe('1');
 });
 
-test('a late resolveOffset steps back into an auto-resolved batch if no message arrives', async () => {
-  const { firstOffsets, resolveOffset } = await afterAutoResolve(10);
-  resolveOffset('0');
-  await expect.poll(firstOffsets, { interval: 1 }).toEqual(['0', '1']);
+test('a stop commits a late step back into an auto-resolved batch', async () => {
+  const { payloads, committedAtStop } = await afterAutoResolve();
+  payloads[0]?.resolveOffset('0');
+  expect(await committedAtStop()).toBe(1);
 });
 
-test('a late resolveOffset steps back into an auto-resolved batch if the partition is then paused', async () => {
-  const { broker, consumer, firstOffsets, resolveOffset } = await afterAutoResolve(60_000);
-  resolveOffset('0');
-  consumer.pause([{ topic: 'orders' }]);
+test('uncommittedOffsets() reports a late step back into an auto-resolved batch', async () => {
+  const { payloads } = await afterAutoResolve({ autoCommit: false });
+  payloads[0]?.resolveOffset('0');
+  expect(payloads[0]?.uncommittedOffsets().topics[0]?.partitions).toEqual([{ partition: 0, offset: '1' }]);
+});
+
+test('a late step back does nothing after a revocation or a stop', async () => {
+  const { broker, consumer, payloads, committedAtStop } = await afterAutoResolve();
+  broker.assign([]);
+  await expect.poll(() => payloads[0]?.isStale(), { interval: 1 }).toBe(true);
+  payloads[0]?.resolveOffset('0');
+  broker.assign([0]);
   broker.append('orders-0', 'd');
-  consumer.resume([{ topic: 'orders' }]);
-  await expect.poll(() => firstOffsets()[1], { interval: 1 }).toBe('1');
-});
-
-test('a stop cancels the timer of a late resolveOffset', async () => {
-  const { resolveOffset, committedAtStop } = await afterAutoResolve(60_000);
-  const cancel = vi.fn<() => void>();
-  const after = vi.spyOn(realTime, 'after').mockReturnValueOnce({ cancel });
-  resolveOffset('0');
-  after.mockRestore();
-  expect([await committedAtStop(), cancel.mock.calls.length]).toEqual([3, 1]);
+  await expect.poll(() => payloads[1]?.batch.firstOffset(), { interval: 1 }).toBe('3');
+  payloads[0]?.resolveOffset('1');
+  await consumer.stop();
+  payloads[1]?.resolveOffset('0');
+  expect([payloads[1]?.isStale(), await committedAtStop()]).toEqual([true, 4]);
 });
 
 test('a seek keeps the manual commit of another partition', async () => {
