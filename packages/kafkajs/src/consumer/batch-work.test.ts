@@ -153,6 +153,18 @@ test('a late resolveOffset steps back into an auto-resolved batch even if a new 
   await expect.poll(() => payloads[1]?.batch.firstOffset(), { interval: 1 }).toBe('1');
 });
 
+test('a handler that resolves back to before its batch receives the earlier messages again', async () => {
+  const { broker, consumer } = await scriptedConsumer();
+  const firstOffsets: unknown[] = [];
+  const eachBatch = ({ batch, resolveOffset }: EachBatchPayload): Promise<void> => {
+    if (firstOffsets.push(batch.firstOffset()) === 1) broker.append('orders-0', 'd');
+    resolveOffset(firstOffsets.length === 2 ? '0' : batch.lastOffset());
+    return Promise.resolve();
+  };
+  await consumer.run({ eachBatch, eachBatchAutoResolve: false });
+  await expect.poll(() => firstOffsets, { interval: 1 }).toEqual(['0', '3', '1']);
+});
+
 test('a stop commits a late step back into an auto-resolved batch', async () => {
   const { payloads, committedAtStop } = await afterAutoResolve();
   payloads[0]?.resolveOffset('0');
