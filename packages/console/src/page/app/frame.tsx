@@ -5,6 +5,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Modal } from '../components/modal.tsx';
 import { ThemeButton } from '../components/theme-button.tsx';
 import { signOut } from '../data/session.ts';
+import { useAction } from '../data/use-action.ts';
 import { WithFindings } from '../health/findings.tsx';
 import { goTo, linkTo, type Route } from './route.ts';
 import { SearchDialog } from './search-dialog.tsx';
@@ -21,6 +22,7 @@ export function Frame({ route, principal, children }: FrameProps): JSX.Element {
   const [shown, setShown] = useState<'search' | 'keys' | undefined>();
   const close = (): void => setShown(undefined);
   useKeys({ search: () => setShown('search'), help: () => setShown('keys') });
+  const signingOut = useAction<void, void>(signOut);
   const [current = ''] = route.parts;
   return (
     <>
@@ -54,7 +56,7 @@ export function Frame({ route, principal, children }: FrameProps): JSX.Element {
             class="sign-out"
             aria-label={`Sign out ${principal}`}
             title="Sign out"
-            onClick={() => void signOut()}
+            onClick={() => signingOut.run()}
           >
             <span>{principal}</span> <LogOut size={14} />
           </button>
