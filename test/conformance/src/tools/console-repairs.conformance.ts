@@ -22,6 +22,13 @@ const settings = {
   // This allows a hanging transaction.
   'transaction.partition.verification.enable': 'false',
 };
+const saslSettings = {
+  'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+  'listener.name.plaintext.plain.sasl.jaas.config':
+    'PlainLoginModule required username="node" password="node-pw" user_node="node-pw" user_alice="alice-pw";',
+};
 /** Three batches of a bulk action. */
 const total = 450;
 
@@ -62,22 +69,37 @@ async function fill(fields: Readonly<Record<string, string>>, scope: Page | Loca
   for (const [label, text] of Object.entries(fields)) await scope.getByLabel(label).first().fill(text);
 }
 
+async function secondClick(): Promise<void> {
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+}
+
 /** Clicks twice at one point. The second click comes after `between`, so it hits what the page shows by then. */
 async function doubleClick(target: Locator, between: () => Promise<unknown>): Promise<void> {
   await target.click();
   await between();
-  await page.mouse.down({ clickCount: 2 });
-  await page.mouse.up({ clickCount: 2 });
+  await secondClick();
   // A key ends the double click, so that the next step can click the same point.
   await page.keyboard.press('Shift');
 }
 
-/** Double-clicks a button, with the second click after the response. Expects exactly one change, which succeeds. */
+/**
+ * Double-clicks a button, with a second click both before and after the response. Expects exactly one change, which
+ * succeeds.
+ */
 async function submit(target: Locator): Promise<void> {
   changes.length = 0;
   const response = page.waitForResponse((one) => changes.includes(one.url()) && one.request().method() !== 'GET');
   const roundTrip = () => page.evaluate("fetch('api/session').then(() => new Promise(requestAnimationFrame))");
-  await doubleClick(target, () => response.then(roundTrip));
+  // A button can need a response to become enabled, so wait for that before withholding requests.
+  await expect.poll(() => target.isEnabled(), patiently).toBe(true);
+  const clicked = Promise.withResolvers<void>();
+  await page.route('**/api/**', (route) => clicked.promise.then(() => route.fallback()));
+  await doubleClick(target, async () => {
+    await secondClick();
+    clicked.resolve();
+    await response.then(roundTrip);
+  });
   await roundTrip();
   expect(changes).toHaveLength(1);
   expect((await response).status()).toBeLessThan(300);
@@ -139,6 +161,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
   });
 
   beforeEach(async () => {
+    changes.length = 0;
     page = await browser.newPage({ viewport: { width: 1024, height: 800 } });
     page.setDefaultTimeout(patiently.timeout);
     page.on('pageerror', (error) => pageErrors.push(error.message));
@@ -189,6 +212,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
       await interrupt();
       await button('Close', dialog()).click();
       await dialog().waitFor({ state: 'hidden' });
+      expect(changes, 'one request for each batch').toHaveLength(3);
       expect(await done()).toBe(total);
     });
 
@@ -209,6 +233,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
       await button('Stop').press('Enter');
       await button('Stop now').press('Enter');
       await result(/^Stopped\. \w+ 200 of 450 \w+\. 50 remaining, 200 unconfirmed/);
+      expect(changes, 'one request for the start and one for Continue').toHaveLength(2);
 
       await button('Continue').press('Enter');
       await (await nextBatch()).continue();
@@ -306,6 +331,60 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     await submitDialog('Delete topic', { 'Type the name': 'clicked' });
   });
 
+  test('a double click registers a new version of a schema once', async () => {
+    const register = async (schema: string): Promise<void> => {
+      await page.getByRole('textbox', { name: 'Schema' }).fill(schema);
+      await button('Check compatibility').click();
+      await submit(button('Register'));
+    };
+    await open('schemas');
+    await button('New schema').click();
+    await fill({ Subject: 'versioned' }, page.locator('main form'));
+    await register('"int"');
+    await button('New version').click();
+    await register('"long"');
+  });
+
+  test("a double click saves or resets a broker's setting once", async () => {
+    await open('brokers/1');
+    await fill({ 'Search configuration': 'log.cleaner.backoff.ms' });
+    await button(/^log.cleaner.backoff.ms/).click();
+    await page.getByRole('textbox', { name: 'log.cleaner.backoff.ms' }).fill('20000');
+    await submit(button('Save'));
+    await page.getByText('1 overridden').waitFor();
+    await button(/^log.cleaner.backoff.ms/).click();
+    await submit(button(/^Reset to/));
+  });
+
+  test('a double click signs in and out once, and so does a repeated Enter on Sign out', async () => {
+    const secured = await startConsole({ settings: saslSettings });
+    await using _ = secured.cluster;
+    await page.goto(secured.address);
+    const signOut = button('Sign out User:alice');
+    const pressTwice = [
+      () => signOut.dblclick(),
+      async () => {
+        await signOut.press('Enter');
+        await page.keyboard.press('Enter');
+      },
+    ];
+    for (const press of pressTwice) {
+      await fill({ 'User name': 'alice', Password: 'alice-pw' });
+      await submit(button('Sign in'));
+      await signOut.waitFor();
+      // The response reloads the page, so it must wait for the second press.
+      const pressed = Promise.withResolvers<void>();
+      await page.route('**/api/session', (route) => pressed.promise.then(() => route.fallback()));
+      const reloaded = page.waitForEvent('load');
+      changes.length = 0;
+      await press();
+      pressed.resolve();
+      await reloaded;
+      await button('Sign in').waitFor();
+      expect(changes).toHaveLength(1);
+    }
+  });
+
   test('Ctrl+Enter produces nothing while a record is in flight', async () => {
     await kafka.admin.createTopics({ keyed: {} });
     const nextRecord = await withhold('**/keyed/records');
@@ -357,6 +436,17 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     await submitDialog('New schedule', { 'Schedule ID': 'leap', Cron: '0 9 29 2 *' });
     await submitDialog('Remove schedule leap');
     await submitDialog('Delete queue', { 'Type the name': 'clicks' });
+  });
+
+  test('a double click confirms a retention that deletes jobs once', async () => {
+    const queue = await createDeadJobs('retained', 3);
+    await open('queues/retained/dead');
+    await openDialog('Retention');
+    await fill({ 'Jobs to keep': '1' }, dialog());
+    await doubleClick(button('Save retention'), () => button('Save and delete jobs').waitFor());
+    expect(changes).toEqual([]);
+    await submit(button('Save and delete jobs'));
+    await expect.poll(async () => (await queue.describe())?.dead, patiently).toBe(1);
   });
 
   test('a queue has charts and keeps a search across tabs, and a dead job can be corrected', async () => {
