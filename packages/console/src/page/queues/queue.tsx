@@ -102,14 +102,33 @@ function countsOf({ waiting, active, delayed, dead, completed, schedules }: Queu
   return { waiting, active, delayed, dead, completed, schedules };
 }
 
-function History({ queue }: Pick<OfQueue, 'queue'>): JSX.Element | null {
-  const { data } = useResource<QueueHistory>(pathOf('queues', queue, 'history'));
-  if (data === undefined || data.times.length < 2) return null;
-  const { times, completedPerMinute: completed, failedPerMinute: failed } = data;
+const charts = [
+  ['completedPerMinute', 'Throughput (jobs/min)'],
+  ['failedPerMinute', 'Failures (attempts/min)'],
+] as const;
+
+/** A placeholder reserves each chart's space, so that the buttons below do not move when the history arrives. */
+function History({ queue }: Pick<OfQueue, 'queue'>): JSX.Element {
+  const { data, problem } = useResource<QueueHistory>(pathOf('queues', queue, 'history'));
   return (
     <section class="two plots">
-      <TimeChart title="Throughput (jobs/min)" times={times} lines={{ completed }} format={countText} hidesLatest />
-      <TimeChart title="Failures (attempts/min)" times={times} lines={{ failed }} format={countText} hidesLatest />
+      {charts.map(([key, title]) =>
+        data === undefined || data.times.length < 2 ? (
+          <div key={key}>
+            <h2>{title}</h2>
+            <div class="chart quiet">{problem === undefined ? 'Waiting for samples.' : 'Cannot load the history.'}</div>
+          </div>
+        ) : (
+          <TimeChart
+            key={key}
+            title={title}
+            times={data.times}
+            lines={{ jobs: data[key] }}
+            format={countText}
+            hidesLatest
+          />
+        ),
+      )}
     </section>
   );
 }
