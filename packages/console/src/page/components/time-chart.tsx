@@ -41,8 +41,16 @@ export function TimeChart({ title, times, lines, format, steps, isPartial, hides
     chart.current = plot;
     const observer = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height }));
     observer.observe(element);
+    // A canvas keeps its colors when the theme button or the operating system changes the theme.
+    const redraw = (): void => plot.redraw(false);
+    const chosenTheme = new MutationObserver(redraw);
+    chosenTheme.observe(document.documentElement, { attributeFilter: ['style'] });
+    const systemTheme = matchMedia('(prefers-color-scheme: dark)');
+    systemTheme.addEventListener('change', redraw);
     return () => {
       observer.disconnect();
+      chosenTheme.disconnect();
+      systemTheme.removeEventListener('change', redraw);
       plot.destroy();
     };
   }, []);
