@@ -1,7 +1,7 @@
 import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { printed } from '../testing/orders-cluster.ts';
 
 let cluster: TestCluster;
@@ -100,6 +100,19 @@ test('jobs are found by their data beyond the first page, and redriven by their 
   expect(await run('queues redrive letters --contains nothing')).toContain('Moved 0 dead jobs');
   expect(await run('queues redrive letters --contains timeout')).toContain('Moved 2 dead jobs');
   expect((await Array.fromAsync(queue.dead())).map(({ id }) => id)).toEqual(['job-2']);
+});
+
+test.each(['--all', '--contains bounced'])('a redrive with %s prints its counts when it fails', async (selection) => {
+  const queue = kafka.queue<number>(`partial${selection.split(' ')[0]}`);
+  await queue.addBulk(Array.from({ length: 1001 }, (_, value) => ({ value })));
+  const fail = () => Promise.reject(new UnrecoverableError('bounced'));
+  const worker = queue.work(fail, { concurrency: 100, onFailed: () => undefined });
+  await expect.poll(async () => (await queue.describe())?.dead, { timeout: 60_000 }).toBe(1001);
+  await worker.close();
+  using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  using _ = cluster.intercept({ api: 'AlterQueue', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  await expect(run(`queues redrive ${queue.name} ${selection}`)).rejects.toThrow();
+  expect(error).toHaveBeenCalledWith('Moved 0 of 1001 dead jobs: 1 remaining, 1000 unconfirmed.');
 });
 
 test('a search lists at most --max jobs, and its next page has the remaining matches', async () => {

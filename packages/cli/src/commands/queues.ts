@@ -276,14 +276,16 @@ const redrive: Action = async (queue, flags, _, filter) => {
   for (const id of ids) {
     if ((await queue.get(id))?.state !== 'dead') throw new Error(`queue ${queue.name} has no dead job with ID ${id}`);
   }
-  return redriveResult(queue, await queue.redrive(ids.length === 0 ? { max } : { ids }), flags);
+  const selection = ids.length === 0 ? Math.min(max ?? Infinity, (await queue.describe())?.dead ?? 0) : ids;
+  return redriveResult(queue, await redriveWithProgress(queue, selection), flags);
 };
 
 async function redriveMatches(queue: Queue<Buffer>, flags: Flags, filter: RecordFilter): Promise<string | void> {
   if (flags.id?.length) throw new Error('--id cannot be combined with a filter or --dry-run');
   const found = await findJobs(queue, { state: 'dead', filter, limit: Infinity });
   const jobs = found.jobs.reverse().slice(0, flags.max);
-  if (flags.dryRun !== true) return redriveResult(queue, await redriveWithProgress(queue, jobs), flags);
+  const ids = jobs.map(({ id }) => id);
+  if (flags.dryRun !== true) return redriveResult(queue, await redriveWithProgress(queue, ids), flags);
   if (flags.json === true) return printJson({ jobs: jobs.map(jsonOf) });
   if (jobs.length > 0) printJobs(jobs);
   return `Would move ${counted(jobs.length, 'dead job')} back to queue ${queue.name}.`;
@@ -291,17 +293,25 @@ async function redriveMatches(queue: Queue<Buffer>, flags: Flags, filter: Record
 
 const jobsPerRedrive = 1000;
 
-async function redriveWithProgress(queue: Queue<Buffer>, jobs: readonly StoredJob<Buffer>[]): Promise<number> {
+/** Redrives the jobs with the given IDs, or that number of the oldest jobs. Prints the counts if a request fails. */
+async function redriveWithProgress(queue: Queue<Buffer>, selection: readonly string[] | number): Promise<number> {
+  const total = typeof selection === 'number' ? selection : selection.length;
   const status = new StatusLine();
   let redriven = 0;
-  try {
-    for (let start = 0; start < jobs.length; start += jobsPerRedrive) {
-      status.show(`Moved ${redriven} of ${counted(jobs.length, 'dead job')}`);
-      redriven += await queue.redrive({ ids: jobs.slice(start, start + jobsPerRedrive).map(({ id }) => id) });
+  for (let start = 0; start < total; start += jobsPerRedrive) {
+    const end = Math.min(total, start + jobsPerRedrive);
+    const batch = typeof selection === 'number' ? { max: end - start } : { ids: selection.slice(start, end) };
+    const progress = `Moved ${redriven} of ${counted(total, 'dead job')}`;
+    status.show(progress);
+    try {
+      redriven += await queue.redrive(batch);
+    } catch (error) {
+      status.clear();
+      console.error(`${progress}: ${total - end} remaining, ${end - start} unconfirmed.`);
+      throw error;
     }
-  } finally {
-    status.clear();
   }
+  status.clear();
   return redriven;
 }
 
