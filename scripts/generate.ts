@@ -1,6 +1,6 @@
 /**
  * `npm run generate`: regenerates the metadata record types and codec from packages/metadata/metadata.proto, the
- * performance figures in the documentation from bench/results, the public API reports, the Grafana dashboards, the
+ * performance figures in the documentation from bench/results.json, the public API reports, the Grafana dashboards, the
  * Helm chart's copies of the dashboards and alerts, the serdes' copy of the built-in Protobuf types, and the
  * compatibility page.
  */

@@ -13,12 +13,13 @@ import { network } from './benchmarks/network.ts';
 import { queues } from './benchmarks/queues.ts';
 import { soak } from './benchmarks/soak.ts';
 import { startup } from './benchmarks/startup.ts';
+import { steps } from './benchmarks/steps.ts';
 import { testKit } from './benchmarks/test-kit.ts';
 import { consume, produce } from './benchmarks/throughput.ts';
 import { tieredStorage } from './benchmarks/tiered-storage.ts';
 import { parseOptions, type Options } from './options.ts';
 import { currentEnvironment } from './report/environment.ts';
-import { recordRun, resultsDirectory, type Run } from './report/results.ts';
+import { recordRun, resultsFile, type Run } from './report/results.ts';
 import { printRun } from './report/terminal.ts';
 import type { Benchmark, BenchmarkContext } from './support/benchmark.ts';
 import { deleteQuickly, nodeFlags, products } from './support/broker-process.ts';
@@ -26,7 +27,7 @@ import { cleanUpOnExit } from './support/clean-up.ts';
 import { LiveCluster } from './support/live-cluster.ts';
 
 /** These share two clusters. `keyed` runs late, because Kafka's latency under load depends most on its warm-up. */
-const comparisons = [light, produce, keyed, consume];
+const comparisons = [light, produce, steps, keyed, consume];
 const standalone = [
   startup,
   memory,
@@ -52,7 +53,7 @@ const help = `Usage: npm run bench -- [options]
   --scale 0.05          shrink the workloads, to check quickly that a benchmark works
   --minutes 120         the duration of the soak test
   --snapshots DIR       write heap snapshots in the middle and at the end of the soak test
-  --record              store the results in bench/results, for "npm run generate"
+  --record              store the results in bench/results.json, for "npm run generate"
   --no-build            use the existing bundle instead of rebuilding it
 
 ${benchmarks.map(({ name, description }) => `  ${name.padEnd(20)}  ${description}`).join('\n')}`;
@@ -99,7 +100,7 @@ async function runBenchmark(benchmark: Benchmark, alreadySkipped: readonly strin
     const measurements = await benchmark.run(context);
     const run: Run = { ...environment, rounds, seconds: elapsedSeconds(), skipped, measurements };
     printRun(name, run);
-    if (flags.record && measurements.length > 0) recordRun(resultsDirectory, name, run);
+    if (flags.record && measurements.length > 0) recordRun(resultsFile, name, run);
   } catch (error) {
     fail(name, error);
   }

@@ -31,6 +31,8 @@ interface Target extends Pick<LiveCluster, 'name' | 'pids' | 'bootstrap'> {
   readonly topic: string;
 }
 
+type Rows = (compared: Compared<TrafficSample>, name: string) => Measurement[];
+
 const keyedLoad: Workload = { partitions: 100, producers: 4, rate: 5000, runMs: 10_000 };
 const lightLoad: Workload = { partitions: 3, producers: 1, rate: 200, runMs: 10_000 };
 
@@ -45,13 +47,14 @@ export const light: Benchmark<ClusterComparison> = {
   name: 'light',
   description: 'latency at 200 records per second with and without fsync, compared with Apache Kafka without it',
   // The JVM compiles a method after a number of calls, so a light load needs a long warm-up.
-  run: (comparison) => compareLatency(comparison, lightLoad, 240_000),
+  run: (comparison) => compareLatency(comparison, lightLoad, 240_000, latencyAndCpu),
 };
 
 export const keyed: Benchmark<ClusterComparison> = {
   name: 'keyed',
   description: 'latency at 5,000 records per second with and without fsync, compared with Apache Kafka without it',
-  run: (comparison) => compareLatency(comparison, keyedLoad, 90_000),
+  // This load can saturate a small machine, and the CPU time per record is then just the available time.
+  run: (comparison) => compareLatency(comparison, keyedLoad, 90_000, latencyPercentiles),
 };
 
 /** Starts its own clusters, because a process keeps much of the memory that an earlier workload needed. */
@@ -71,7 +74,7 @@ export const memory: Benchmark = {
   },
 };
 
-async function compareLatency(comparison: ClusterComparison, load: Workload, maxKafkaMs: number) {
+async function compareLatency(comparison: ClusterComparison, load: Workload, maxKafkaMs: number, rowsOf: Rows) {
   await using stack = new AsyncDisposableStack();
   const { systems, measure } = await prepare(stack, comparison, load);
   const spec = { partitions: comparison.scaled(load.partitions), config: { 'flush.before.ack': true } };
@@ -81,18 +84,18 @@ async function compareLatency(comparison: ClusterComparison, load: Workload, max
     systems: [{ ...must(systems[0]), name: 'Tidelog with fsync', topic: durable.name }, ...systems],
     maxKafkaMs,
     measure,
-    report: (compared) => [...measurementsOf(compared), slowWrites()],
+    report: (compared) => [...measurementsOf(compared, rowsOf), slowWrites()],
   });
 }
 
-function measurementsOf(compared: readonly Series<TrafficSample>[]): Measurement[] {
+function measurementsOf(compared: readonly Series<TrafficSample>[], rowsOf: Rows): Measurement[] {
   const [synced, unsynced, kafka] = compared;
   const generatorLoads = compared.flatMap(({ samples }) => samples.map(({ generatorLoad }) => generatorLoad));
   return [
-    ...latencyAndCpu([unsynced, kafka], 'No fsync'),
+    ...rowsOf([unsynced, kafka], 'No fsync'),
     peakMemory([unsynced, kafka], 'No fsync: memory of the largest broker'),
-    ...latencyAndCpu([synced, kafka], 'Tidelog with fsync, Kafka without'),
-    ...latencyAndCpu([synced, { ...must(unsynced), name: 'Tidelog without fsync' }], 'Tidelog with fsync'),
+    ...rowsOf([synced, kafka], 'Tidelog with fsync, Kafka without'),
+    ...rowsOf([synced, { ...must(unsynced), name: 'Tidelog without fsync' }], 'Tidelog with fsync'),
     { name: 'Load generator CPU, highest of all runs', unit: 'cores', values: generatorLoads, quantile: 1 },
   ];
 }
@@ -110,9 +113,10 @@ export function latencyAndCpu(compared: Compared<TrafficSample>, name: string): 
 }
 
 export function latencyPercentiles(compared: Compared<TrafficSample>, name: string): Measurement[] {
+  const idleShare = Math.min(...compared.flatMap((series) => series?.samples.map((one) => one.idleShare) ?? []));
   return [
-    compare(compared, ({ p50Ms }) => p50Ms, { name: `${name}: latency, p50`, unit: 'ms' }),
-    compare(compared, ({ p99Ms }) => p99Ms, { name: `${name}: latency, p99`, unit: 'ms' }),
+    compare(compared, ({ p50Ms }) => p50Ms, { name: `${name}: latency, p50`, unit: 'ms', idleShare }),
+    compare(compared, ({ p99Ms }) => p99Ms, { name: `${name}: latency, p99`, unit: 'ms', idleShare }),
   ];
 }
 
@@ -123,7 +127,8 @@ async function prepare(stack: AsyncDisposableStack, { clusters, scaled, note }: 
   const traffic = { producers: load.producers, consumers: 1, rate: scaled(load.rate), leadInMs: scaled(1000) };
   const measure = async (target: Target): Promise<TrafficSample> => {
     const sample = await generator.run(target, { ...traffic, topic: target.topic }, () => sleep(scaled(load.runMs)));
-    note(`${target.name}: p50 ${sample.p50Ms.toFixed(1)} ms, p99 ${sample.p99Ms.toFixed(1)} ms`);
+    const latency = `p50 ${sample.p50Ms.toFixed(1)} ms, p99 ${sample.p99Ms.toFixed(1)} ms`;
+    note(`${target.name}: ${latency}, ${Math.round(100 * sample.idleShare)}% idle`);
     return sample;
   };
   const systems = clusters.map(({ name, pids, bootstrap }): Target => ({ name, pids, bootstrap, topic: topic.name }));

@@ -21,6 +21,8 @@ export interface Traffic {
   readonly consumers: number;
   /** Records per second of all producers together. */
   readonly rate: number;
+  /** The producers' linger time. Defaults to 1. */
+  readonly lingerMs?: number;
   /** How long the traffic flows before the measurement starts. */
   readonly leadInMs: number;
 }
@@ -53,11 +55,11 @@ class TrafficRun {
   }
 
   async start(): Promise<void> {
-    const { topic, producers, consumers, rate, leadInMs } = this.#traffic;
+    const { topic, producers, consumers, rate, lingerMs = 1, leadInMs } = this.#traffic;
     const endOffsets = must((await this.#newClient().admin.listOffsets({ [topic]: 'latest' }))[topic]);
     // A consumer's error is an unhandled rejection, which ends the process and fails the benchmark.
     for (let i = 0; i < consumers; i++) void this.#consume(endOffsets);
-    this.#producers = Array.from({ length: producers }, () => this.#newClient().producer({ lingerMs: 1 }));
+    this.#producers = Array.from({ length: producers }, () => this.#newClient().producer({ lingerMs }));
     await this.#connect(Object.keys(endOffsets).length);
     const send = (index: number, dueAt: number) => this.#send(index, dueAt);
     this.#sending = sendOnSchedule(rate, () => this.#endsAt, send);

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Measurement } from '../support/measurement.ts';
+import { durabilities, exampleMeasurement, stepsMeasurement } from '../support/sizing.ts';
 import { reportOf } from './blocks.ts';
 import { fillBlocks, generatePerformanceFiles } from './generate.ts';
-import { newestResults, recordRun, type Run } from './results.ts';
+import { readResults, recordRun, type Run } from './results.ts';
 
 function runOf(date: string, ...measurements: Measurement[]): Run {
   const environment = { date, commit: 'abc', machine: 'a laptop', node: '26', kafka: '4' };
@@ -22,19 +23,18 @@ test('the performance figures and charts in the documentation match the recorded
   }
 });
 
-test('a run replaces only the same benchmark, and the newest run of each benchmark is used', () => {
+test('a run replaces only the same benchmark', () => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-results-'));
+  const path = join(directory.path, 'results.json');
   const record = (benchmark: string, date: string, ...values: number[]): Run => {
     const run = runOf(date, { name: 'time', unit: 'ms', values });
-    recordRun(directory.path, benchmark, run);
+    recordRun(path, benchmark, run);
     return run;
   };
-  record('tls', '2027-01-02', 1);
-  const fetch = record('fetch', '2027-01-02', 2);
+  record('tls', '2027-01-01', 1);
+  const fetch = record('fetch', '2027-01-01', 2);
   const tls = record('tls', '2027-01-02', 3, 0.25, 1e-9);
-  record('tls', '2027-01-01', 4);
-  const queues = record('queues', '2027-01-01', 5);
-  expect(newestResults(directory.path)).toEqual({ fetch, tls, queues });
+  expect(readResults(path)).toEqual({ fetch, tls });
 });
 
 test('lists the measurements in which Kafka is better', () => {
@@ -55,25 +55,45 @@ test('lists the measurements in which Kafka is better', () => {
 });
 
 test('the summary shows only the benchmarks that have been recorded', () => {
-  const light = runOf('2027-01-01', versusKafka('No fsync: latency, p50', 'ms', 1, 2));
-  const rows = reportOf({ light }).blocks.get('summary')?.split('\n').slice(2);
-  expect(rows).toEqual(['| Latency at 200 records/s, p50 | 1 ms | 2 ms | 0.5× |']);
+  const memory = runOf('2027-01-01', versusKafka('Memory of a broker at 5,000 records/s', 'MiB', 1, 2));
+  const rows = reportOf({ memory }).blocks.get('summary')?.split('\n').slice(2);
+  expect(rows).toEqual(['| Memory of a broker at 5,000 records/s | 1 MiB | 2 MiB | 0.5× |']);
 });
 
-test('the summary lists every other client in a second table, and the chart shows only Kafka', () => {
-  const brokers = [
-    versusKafka('2 ms between brokers: latency, p50', 'ms', 1, 2),
-    versusKafka('Catch-up at 100 Mbit/s: latency, p50', 'ms', 1, 2),
-    versusKafka('Catch-up at 100 Mbit/s: copy rate', 'MiB/s', 1, 2),
-  ];
-  const producer = { name: 'Producer at 60 ms: throughput', unit: 'MiB/s', values: [1] };
-  const clients = ['librdkafka', 'kafkajs'].map((name) => ({ ...producer, baseline: { name, values: [2] } }));
-  const { blocks, charts } = reportOf({ network: runOf('2027-01-01', ...brokers, ...clients) });
-  expect(blocks.get('summary')?.split('\n\n')).toEqual([
-    expect.stringContaining('| Measurement | Tidelog | Apache Kafka | Ratio |'),
-    expect.stringMatching(/librdkafka.*\n.*kafkajs/),
+test.each([
+  ['Tidelog', 1, 2],
+  ['Kafka', 2, 1],
+])('a latency that %s wins is published only if a quarter of the CPU time was idle', (_, own, theirs) => {
+  const pagesAt = (idleShare: number): string[] => {
+    const names = ['No fsync: latency, p50', 'Tidelog with fsync, Kafka without: latency, p50'];
+    const light = runOf('2027-01-01', ...names.map((name) => ({ ...versusKafka(name, 'ms', own, theirs), idleShare })));
+    const { blocks, charts } = reportOf({ light });
+    return [...blocks, ...charts].filter(([, text]) => text.includes('2 ms')).map(([name]) => name);
+  };
+  expect(pagesAt(0.25)).toEqual(expect.arrayContaining(['highlights', 'summary', 'images/performance-summary.svg']));
+  expect(pagesAt(0.249)).toEqual(['light']);
+});
+
+test('the sizing example applies the costs that the steps imply', () => {
+  const single = (name: string, value: number): Measurement => ({ name, unit: '', values: [value] });
+  const steps = durabilities.flatMap((durability, index) => [
+    ...[12, 100].map((records) => single(stepsMeasurement(records, durability), (index + 1) * (1500 + 80 * records))),
+    single(exampleMeasurement(durability), index + 0.5),
   ]);
-  expect([...charts.values()].join('')).not.toContain('kafkajs');
+  const produce = [single('1 KiB records: throughput', 1), single('1 KiB records: broker CPU', 30)];
+  const { blocks } = reportOf({ steps: runOf('2027-01-01', ...steps), produce: runOf('2027-01-01', ...produce) });
+  expect(blocks.get('sizing costs')?.split('\n').slice(2)).toEqual([
+    '| Produce request | 500 µs | 1,000 µs |',
+    '| Batch | 50 µs | 130 µs |',
+    '| KiB of records | 30 µs | 30 µs |',
+  ]);
+  expect(blocks.get('sizing example')?.split('\n').slice(2)).toEqual([
+    '| 240 requests/s | 0.12 | 0.24 |',
+    '| 960 batches/s | 0.05 | 0.12 |',
+    '| 4,000 KiB/s | 0.12 | 0.12 |',
+    '| **Estimate** | 0.29 | 0.48 |',
+    '| **Measured** | 0.50 | 1.50 |',
+  ]);
 });
 
 test('warns about the benchmarks in which Kafka was not warmed up', () => {
@@ -101,11 +121,11 @@ test('a table explains a ratio that is not the quotient of its columns', () => {
   expect(blocks.get('tls')).toContain('| time | 2 ms | 4 ms | 0.25× |\n\nA ratio is');
 });
 
-test('the README omits a measurement during which Kafka was still compiling', () => {
+test('the README keeps a throughput that Kafka wins, and says if Kafka was still compiling', () => {
   const highlightsAt = (jitShare: number) => {
-    const light = runOf('2027-01-01', { ...versusKafka('No fsync: latency, p50', 'ms', 1, 2), jitShare });
-    return reportOf({ light }).blocks.get('highlights');
+    const consume = runOf('2027-01-01', { ...versusKafka('1 KiB records: throughput', 'records/s', 1, 2), jitShare });
+    return reportOf({ consume }).blocks.get('highlights');
   };
-  expect(highlightsAt(0.04)).toContain('Latency at 200 records/s');
-  expect(highlightsAt(0.06)).toBe('');
+  expect(highlightsAt(0.04)).toContain('| Consume throughput | 1 records/s | 2 records/s |');
+  expect(highlightsAt(0.06)).toContain('| Consume throughput (Kafka not fully warmed up) | 1 records/s |');
 });

@@ -1,9 +1,9 @@
-/** Stores benchmark results in one JSON file per day, which maps each benchmark's name to its last run of that day. */
-import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+/** Stores the newest run of each benchmark in one JSON file. Git has the earlier ones. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Measurement } from '../support/measurement.ts';
 
-export const resultsDirectory = join(import.meta.dirname, '../../results');
+export const resultsFile = join(import.meta.dirname, '../../results.json');
 
 export interface Environment {
   /** The UTC date, as YYYY-MM-DD. */
@@ -29,25 +29,28 @@ export interface Run extends Environment {
 /** Runs by benchmark name. */
 export type Results = Readonly<Record<string, Run>>;
 
-/** Adds a run to the file of its date, replacing an earlier run of the same benchmark. */
-export function recordRun(directory: string, benchmark: string, run: Run): void {
-  const path = join(directory, `${run.date}.json`);
-  const results = { ...(existsSync(path) ? readResults(path) : {}), [benchmark]: run };
+/** Adds a run to the file, replacing the earlier run of the same benchmark. */
+export function recordRun(path: string, benchmark: string, run: Run): void {
+  const results = { ...readResults(path), [benchmark]: run };
   const rounded = (_: string, value: unknown) => (typeof value === 'number' ? Number(value.toPrecision(5)) : value);
   // Put each list of numbers on one line.
   const text = JSON.stringify(results, rounded, 2).replaceAll(/\[[\s\d.,e+-]+\]/g, (list) =>
     list.replaceAll(/\s/g, ''),
   );
-  mkdirSync(directory, { recursive: true });
   writeFileSync(path, `${text}\n`);
 }
 
-/** Returns the newest run of each benchmark. */
-export function newestResults(directory: string): Results {
-  const files = globSync('*.json', { cwd: directory }).toSorted();
-  return Object.fromEntries(files.flatMap((file) => Object.entries(readResults(join(directory, file)))));
+export function readResults(path: string): Results {
+  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Results) : {};
 }
 
-function readResults(path: string): Results {
-  return JSON.parse(readFileSync(path, 'utf8')) as Results;
+/**
+ * Returns a benchmark's measurements of that name. There is one for each baseline.
+ *
+ * @throws {Error} If there is none.
+ */
+export function measurementsNamed(results: Results, benchmark: string, name: string): [Measurement, ...Measurement[]] {
+  const [first, ...others] = results[benchmark]?.measurements.filter((one) => one.name === name) ?? [];
+  if (first === undefined) throw new Error(`the results of ${benchmark} lack "${name}": record that benchmark again`);
+  return [first, ...others];
 }

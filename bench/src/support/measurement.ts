@@ -9,6 +9,9 @@ export const kafkaLabel = 'Apache Kafka';
 /** Kafka counts as warmed up when JIT compilation takes less than this share of its CPU time. */
 export const maxJitShare = 0.05;
 
+/** With less idle CPU time than this share, latency is mostly the wait for a core, and says little about a broker. */
+export const minIdleShare = 0.25;
+
 export interface Measurement {
   readonly name: string;
   /** Higher values are better if the unit ends in `/s`. Otherwise lower values are better. */
@@ -18,6 +21,8 @@ export interface Measurement {
   readonly baseline?: { readonly name: string; readonly values: readonly number[] } | undefined;
   /** If the baseline is Kafka, the highest share of its CPU time that JIT compilation took in a round. */
   readonly jitShare?: number | undefined;
+  /** For a latency, the lowest share of the machine's CPU time that was idle in a round of either system. */
+  readonly idleShare?: number | undefined;
   /** The quantile to report, for example 0.99 for p99. Defaults to the median. */
   readonly quantile?: number | undefined;
 }

@@ -1,4 +1,4 @@
-/** Reads the statistics of another process on Linux: memory, CPU time, run queue wait time and open files. */
+/** Reads statistics on Linux: the memory, CPU time, wait time and open files of a process, and the idle CPU time. */
 import { dlopen } from 'node:ffi';
 import { readdirSync, readFileSync } from 'node:fs';
 import { sumOf } from './statistics.ts';
@@ -51,6 +51,20 @@ function threadName(pid: number, threadId: string): string {
 export function waitedMs(pid: number): number {
   const [, waitedNs] = readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8').split(' ');
   return Number(waitedNs) / 1e6;
+}
+
+/** Returns a function that reports the share of all cores' time, from 0 to 1, that was idle since this call. */
+export function startIdleShare(readStat = () => readFileSync('/proc/stat', 'utf8')): () => number {
+  const read = () => {
+    // The columns are user, nice, system, idle, iowait, irq, softirq and steal. See proc_stat(5).
+    const ticks = readStat().split(/\s+/, 9).slice(1).map(Number);
+    return { idle: sumOf(ticks.slice(3, 5)), total: sumOf(ticks) };
+  };
+  const before = read();
+  return () => {
+    const after = read();
+    return (after.idle - before.idle) / (after.total - before.total);
+  };
 }
 
 export function openFiles(pid: number): number {

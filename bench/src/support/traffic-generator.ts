@@ -1,7 +1,7 @@
 import type { Traffic, TrafficResult } from '../programs/traffic.ts';
 import { ChildProgram } from './child-program.ts';
 import type { LiveCluster } from './live-cluster.ts';
-import { residentBytes } from './process-stats.ts';
+import { residentBytes, startIdleShare } from './process-stats.ts';
 import { startWork, type Work } from './work.ts';
 
 /** The work counts the records that a consumer received, and the CPU time of the brokers. */
@@ -10,6 +10,8 @@ export interface TrafficSample extends Work, Omit<TrafficResult, 'received'> {
   readonly residentBytes: number;
   /** The CPU time of the generator as a fraction of one core. Near 1, the generator is the bottleneck. */
   readonly generatorLoad: number;
+  /** The share of the machine's CPU time that was idle, from 0 to 1. */
+  readonly idleShare: number;
 }
 
 /** Runs programs/traffic.ts. */
@@ -25,12 +27,14 @@ export class TrafficGenerator implements Disposable {
     await this.#program.run({ ...traffic, bootstrap } satisfies Traffic);
     const endWork = startWork(pids);
     const endGeneratorWork = startWork([this.#program.pid]);
+    const endIdleShare = startIdleShare();
     const residentBytes = await peakResidentBytes(pids, during);
+    const idleShare = endIdleShare();
     const work = endWork(0);
     const generator = endGeneratorWork(0);
     const { received, ...latency } = await this.#program.run<TrafficResult>({ stop: true });
     const generatorLoad = generator.cpuSeconds / generator.seconds;
-    return { ...work, ...latency, count: received, residentBytes, generatorLoad };
+    return { ...work, ...latency, count: received, residentBytes, generatorLoad, idleShare };
   }
 
   [Symbol.dispose](): void {
