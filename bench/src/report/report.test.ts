@@ -6,7 +6,7 @@ import type { Measurement } from '../support/measurement.ts';
 import { durabilities, exampleMeasurement, stepsMeasurement } from '../support/sizing.ts';
 import { reportOf } from './blocks.ts';
 import { fillBlocks, generatePerformanceFiles } from './generate.ts';
-import { readResults, recordRun, type Run } from './results.ts';
+import { readResults, recordRun, resultsFile, type Run } from './results.ts';
 
 function runOf(date: string, ...measurements: Measurement[]): Run {
   const environment = { date, commit: 'abc', machine: 'a laptop', node: '26', kafka: '4' };
@@ -35,6 +35,13 @@ test('a run replaces only the same benchmark', () => {
   const fetch = record('fetch', '2027-01-01', 2);
   const tls = record('tls', '2027-01-02', 3, 0.25, 1e-9);
   expect(readResults(path)).toEqual({ fetch, tls });
+});
+
+test('every recorded latency has the idle share of its run', () => {
+  const all = Object.values(readResults(resultsFile)).flatMap(({ measurements }) => measurements);
+  const latencies = all.filter(({ name }) => name.includes(': latency, '));
+  expect(latencies).not.toEqual([]);
+  expect(latencies.filter(({ idleShare }) => idleShare === undefined)).toEqual([]);
 });
 
 test('lists the measurements in which Kafka is better', () => {
@@ -88,10 +95,10 @@ test('the sizing example applies the costs that the steps imply', () => {
     '| KiB of records | 30 µs | 30 µs |',
   ]);
   expect(blocks.get('sizing example')?.split('\n').slice(2)).toEqual([
-    '| 240 requests/s | 0.12 | 0.24 |',
+    '| 960 requests/s | 0.48 | 0.96 |',
     '| 960 batches/s | 0.05 | 0.12 |',
     '| 4,000 KiB/s | 0.12 | 0.12 |',
-    '| **Estimate** | 0.29 | 0.48 |',
+    '| **Estimate** | 0.65 | 1.20 |',
     '| **Measured** | 0.50 | 1.50 |',
   ]);
 });

@@ -24,8 +24,9 @@ export function sizingBlocks(results: Results): [string, string][] {
   if (!('steps' in results && 'produce' in results)) return [];
   const costs = durabilities.map((durability) => costsOf(results, durability));
   const { producers, partitions, lingerMs, rate } = sizingExample;
-  const sends = (producers * 1000) / lingerMs;
-  const load: Costs = { request: sends * brokers, batch: sends * partitions, kibibyte: rate };
+  const batches = (producers * partitions * 1000) / lingerMs;
+  // @tidelog/client times each partition separately, so a request can have a single batch.
+  const load: Costs = { request: batches, batch: batches, kibibyte: rate };
   const terms = [
     ['request', 'Produce request', 'requests/s'],
     ['batch', 'Batch', 'batches/s'],
