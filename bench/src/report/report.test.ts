@@ -46,18 +46,22 @@ test('every recorded latency has the idle share of its run', () => {
 
 test('lists the measurements in which Kafka is better', () => {
   const { blocks } = reportOf({
-    tls: runOf('2027-01-01', versusKafka('slower', 'MiB/s', 1000, 2000), versusKafka('cheaper', 'ms', 10, 20), {
-      name: 'alone',
-      unit: 'ms',
-      values: [1],
-    }),
+    tls: runOf(
+      '2027-01-01',
+      versusKafka('slower', 'MiB/s', 1000, 2000),
+      versusKafka('cheaper', 'ms', 10, 20),
+      versusKafka('just ahead', 'ms', 9, 10),
+      versusKafka('just behind', 'ms', 11, 10),
+      { name: 'alone', unit: 'ms', values: [1] },
+    ),
   });
   expect(blocks.get('kafka wins')?.split('\n')).toEqual([
-    'Kafka is better in 1 of 2 direct comparisons.',
+    expect.stringContaining('Kafka is ahead in 2 of 4 direct comparisons, and by more than a tie in 1.'),
     '',
     '| Measurement | Tidelog | Apache Kafka | Ratio |',
     '| --- | --: | --: | --: |',
     '| `tls`: slower | 1,000 MiB/s | 2,000 MiB/s | 0.5× |',
+    '| `tls`: just behind | 11 ms | 10 ms | 1.1× |',
   ]);
 });
 
