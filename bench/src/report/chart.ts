@@ -3,10 +3,10 @@ import { isHigherBetter, summarize, type Measurement } from '../support/measurem
 import { cellsOf } from './format.ts';
 
 const colors = { text: '#757d87', tidelog: '#2f81f7', baseline: '#d1801f' };
-const width = 720;
+const width = 860;
 const rowHeight = 70;
 const barsX = 140;
-const maxBarWidth = 440;
+const maxBarWidth = 580;
 
 /** Draws one pair of bars per measurement. Each pair has its own scale, which starts at zero. */
 export function chartOf(measurements: readonly Measurement[]): string {
