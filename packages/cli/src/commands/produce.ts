@@ -8,6 +8,7 @@ import { Option, type Command } from 'commander';
 import { recordEncoder, withEncodingOptions, type RecordSchemaFlags } from '../schemas/records.ts';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
+import { duplicateSignalMs } from '../support/stop-signal.ts';
 import { linesOf, recordOfJson, recordOfLine, type LineFormat } from '../records/record-input.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
@@ -139,13 +140,12 @@ async function stream(
 
 /**
  * Handles Ctrl-C while reading from a pipe. The first Ctrl-C also stops the command that writes to the pipe, so this
- * process can keep producing until the pipe is empty. A second Ctrl-C exits immediately. Signals within 500 ms count as
- * one, because wrapper scripts forward a duplicate of the signal.
+ * process can keep producing until the pipe is empty. A second Ctrl-C exits immediately.
  */
 function onInterrupt(): void {
   if (interruptedAt === undefined) console.error('Producing the remaining input. Press Ctrl-C again to exit now.');
   interruptedAt ??= performance.now();
-  if (performance.now() - interruptedAt > 500) process.exit(130);
+  if (performance.now() - interruptedAt > duplicateSignalMs) process.exit(130);
 }
 let interruptedAt: number | undefined;
 

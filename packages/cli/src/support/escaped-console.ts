@@ -5,6 +5,7 @@
  */
 import { format } from 'node:util';
 import { errorMessage, escapeLine, MultilineError } from '@tidelog/base';
+import { clearStatusLine } from './status-line.ts';
 
 const methods = ['log', 'warn', 'error'] as const;
 type Method = (typeof methods)[number];
@@ -21,6 +22,7 @@ export function escapeConsoleOutput(): void {
 
 /** Prints each item as one line, even if it contains a newline. */
 export function printLines(lines: readonly string[], method: Method = 'log'): void {
+  clearStatusLine();
   unescaped[method](lines.map(escapeLine).join('\n'));
 }
 

@@ -1,5 +1,12 @@
 import { escapeForTerminals, escapeLine } from '@tidelog/base';
 
+let eraseShown: (() => void) | undefined;
+
+/** Erases the status line that is on the terminal, if any, so that other output starts on an empty line. */
+export function clearStatusLine(): void {
+  eraseShown?.();
+}
+
 /** A transient status line at the bottom of a terminal. It prints nothing if the stream is not a terminal. */
 export class StatusLine {
   readonly #stream: NodeJS.WriteStream;
@@ -12,6 +19,7 @@ export class StatusLine {
   show(text: string): void {
     if (!this.#stream.isTTY) return;
     this.#text = text;
+    eraseShown = () => this.clear();
     this.#stream.write(`\r${escapeForTerminals(text)}\u001b[K`);
   }
 
