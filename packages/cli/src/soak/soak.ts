@@ -103,17 +103,30 @@ export class Soak {
 
   /**
    * Writes until `stop` aborts, and then completes both checks unless `abandon` aborts. It retries after any error.
-   * Resolves to true if both checks are complete, and have read records of every partition.
+   * Resolves to true if no writer was failing at the stop, and both checks have read every partition to its end.
    */
   async run({ stop, abandon }: { readonly stop: AbortSignal; readonly abandon: AbortSignal }): Promise<boolean> {
     const [plain, transactional] = this.topics.map((name) => this.#partitions.filter(({ topic }) => topic === name));
-    const writing = Promise.all([
-      ...must(plain).map((target) => this.#writePlain(target, stop)),
-      this.#writeTransactions(must(transactional), stop),
-    ]).then(() => this.#writeEnds(abandon));
-    await Promise.all([writing, this.#read('group', abandon), this.#trackIdleReads(stop)]);
+    const plainWriters = must(plain).map((target) => this.#writePlain(target, stop));
+    const writers = Promise.all([
+      this.#finish('writes', plainWriters),
+      this.#finish('transactions', [this.#writeTransactions(must(transactional), stop)]),
+    ]);
+    await Promise.all([
+      writers.then(() => this.#writeEnds(abandon)),
+      this.#finish('reads', [this.#read('group', abandon)]),
+      this.#trackIdleReads(stop),
+    ]);
     await this.#read('reread', abandon);
-    return !abandon.aborted && this.#partitions.every(({ audits }) => audits.reread.counts.checked > 0);
+    const hasReadAll = this.#partitions.every(({ audits }) => audits.reread.counts.checked > 0);
+    return (await writers).every(Boolean) && hasReadAll && !abandon.aborted;
+  }
+
+  /** Waits for the tasks of an activity, and reports a pause that is still open. Resolves to true if all succeeded. */
+  async #finish(activity: Activity, tasks: readonly Promise<boolean>[]): Promise<boolean> {
+    const outcomes = await Promise.all(tasks);
+    this.#reportPause(activity, this.#pauses[activity].onEnd(performance.now()));
+    return outcomes.every(Boolean);
   }
 
   #newPartition(topic: string, partition: number): Partition {
@@ -128,7 +141,7 @@ export class Soak {
   }
 
   /** Each partition has its own producer, so that an outage of one does not stop the writes to the others. */
-  #writePlain(target: Partition, stop: AbortSignal): Promise<void> {
+  #writePlain(target: Partition, stop: AbortSignal): Promise<boolean> {
     return this.#retry('writes', stop, async () => {
       await using producer = this.#kafka.producer();
       while (!stop.aborted) {
@@ -146,7 +159,7 @@ export class Soak {
     });
   }
 
-  #writeTransactions(targets: readonly Partition[], stop: AbortSignal): Promise<void> {
+  #writeTransactions(targets: readonly Partition[], stop: AbortSignal): Promise<boolean> {
     return this.#retry('transactions', stop, async () => {
       await using producer = this.#kafka.producer({ transactionalId: this.#options.name });
       for (let count = 1; !stop.aborted; count++) {
@@ -158,7 +171,7 @@ export class Soak {
     });
   }
 
-  #writeEnds(abandon: AbortSignal): Promise<void> {
+  #writeEnds(abandon: AbortSignal): Promise<boolean> {
     return this.#retry('writes', abandon, async () => {
       await using producer = this.#kafka.producer();
       await Promise.all(
@@ -168,7 +181,7 @@ export class Soak {
   }
 
   /** Reads until the end record of every partition. A new consumer can repeat records, which the audits ignore. */
-  #read(check: Check, abandon: AbortSignal): Promise<void> {
+  #read(check: Check, abandon: AbortSignal): Promise<boolean> {
     const unfinished = new Set(this.#partitions);
     return this.#retry('reads', abandon, async () => {
       const group = check === 'group' ? this.#options.name : undefined;
@@ -214,17 +227,24 @@ export class Soak {
   }
 
   #onProgress(activity: Activity, stream: number): void {
-    const durationMs = this.#pauses[activity].onProgress(stream, performance.now());
+    this.#reportPause(activity, this.#pauses[activity].onProgress(stream, performance.now()));
+  }
+
+  #reportPause(activity: Activity, durationMs: Millis): void {
     if (durationMs === 0) return;
     this.#lastErrors.delete(activity);
     this.#options.onEvent({ event: 'pause', activity, start: new Date(Date.now() - durationMs), durationMs });
   }
 
-  /** Repeats an attempt until it succeeds or the signal aborts. An error is reported once while it persists. */
-  async #retry(activity: Activity, signal: AbortSignal, attempt: () => Promise<void>): Promise<void> {
+  /**
+   * Repeats an attempt until it succeeds, or resolves to false if the signal aborts first. An error is reported once
+   * while it persists.
+   */
+  async #retry(activity: Activity, signal: AbortSignal, attempt: () => Promise<void>): Promise<boolean> {
     while (!signal.aborted) {
       try {
-        return await attempt();
+        await attempt();
+        return true;
       } catch (error) {
         // If closing the client fails too, `suppressed` is the original error.
         const { message } = toError((error as Partial<SuppressedError>).suppressed ?? error);
@@ -233,6 +253,7 @@ export class Soak {
         await sleep(retryDelayMs);
       }
     }
+    return false;
   }
 }
 

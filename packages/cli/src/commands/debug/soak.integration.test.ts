@@ -107,6 +107,15 @@ test('reports a record that follows later ones', async () => {
   expect(await finish()).toMatchObject({ verdict: 'failed', checks: { reread: { ...noViolations, reordered: 1 } } });
 });
 
+test('a run whose transactions never resume reports their pause, and is incomplete', async () => {
+  const { cluster, lines, finish } = await startSoak(1);
+  cluster.intercept({ api: 'EndTxn', times: 1_000_000, error: 'UNKNOWN_SERVER_ERROR' });
+  await expect.poll(() => lines).toContainEqual(expect.objectContaining({ event: 'error', activity: 'transactions' }));
+  const before = lines.length;
+  expect(await finish()).toMatchObject({ verdict: 'incomplete' });
+  expect(lines.slice(before)).toContainEqual(expect.objectContaining({ event: 'pause', activity: 'transactions' }));
+});
+
 test('a run in which no numbered record can be written is incomplete', async () => {
   await using cluster = await createCluster();
   onTestFinished(() => void (process.exitCode = undefined));

@@ -18,9 +18,15 @@ interface SoakFlags extends CommonFlags {
 
 type Verdict = 'passed' | 'failed' | 'incomplete';
 
+interface TopicSettings {
+  readonly replicationFactor: number;
+  readonly minInsyncReplicas: number;
+  readonly retentionBytes: number;
+}
+
 type Report =
   | SoakEvent
-  | { readonly event: 'started'; readonly topics: readonly string[]; readonly group: string }
+  | ({ readonly event: 'started'; readonly topics: readonly string[]; readonly group: string } & TopicSettings)
   | ({ readonly event: 'progress' } & SoakTotals)
   | ({ readonly event: 'finished'; readonly verdict: Verdict } & SoakTotals);
 
@@ -57,11 +63,11 @@ export function addSoak(debug: Command): void {
 
 async function runSoak(kafka: Kafka, flags: SoakFlags): Promise<void> {
   const name = `tidelog-soak-${randomBytes(4).toString('hex')}`;
-  const retentionBytes = await createTopics(kafka, name, flags);
+  const settings = await createTopics(kafka, name, flags);
   const status = new StatusLine();
   const print = printerOf(flags, status);
-  const soak = new Soak(kafka, { name, retentionBytes, onEvent: print });
-  print({ event: 'started', topics: soak.topics, group: name });
+  const soak = new Soak(kafka, { name, retentionBytes: settings.retentionBytes, onEvent: print });
+  print({ event: 'started', topics: soak.topics, group: name, ...settings });
 
   const stop = new AbortController();
   const abandon = new AbortController();
@@ -93,17 +99,22 @@ async function runSoak(kafka: Kafka, flags: SoakFlags): Promise<void> {
   }
 }
 
-/** Uses the replication that the fault model assumes, if the cluster is large enough. Returns the `retention.bytes`. */
-async function createTopics(kafka: Kafka, name: string, flags: SoakFlags): Promise<number> {
+/** Uses the replication that the fault model assumes, if the cluster is large enough. */
+async function createTopics(kafka: Kafka, name: string, flags: SoakFlags): Promise<TopicSettings> {
   const given = Object.fromEntries(keyValues(flags.config, '--config').map((one) => [one.name, one.value]));
   const fixed = Object.keys(given).find((key) => key in fixedConfig);
   if (fixed !== undefined) throw new Error(`--config cannot set ${fixed}, because the checks depend on it`);
   const { brokers } = await kafka.admin.describeCluster();
   const replicationFactor = Math.min(3, brokers.length);
-  const config = { 'min.insync.replicas': replicationFactor === 3 ? 2 : 1, ...defaultConfig, ...given, ...fixedConfig };
+  const minInsyncReplicas = replicationFactor === 3 ? '2' : '1';
+  const config = { 'min.insync.replicas': minInsyncReplicas, ...defaultConfig, ...given, ...fixedConfig };
   const settings = { partitions: partitionsPerTopic, replicationFactor, config };
   await kafka.admin.createTopics(Object.fromEntries(topicsOf(name).map((topic) => [topic, settings])));
-  return Number(config['retention.bytes']);
+  return {
+    replicationFactor,
+    minInsyncReplicas: Number(config['min.insync.replicas']),
+    retentionBytes: Number(config['retention.bytes']),
+  };
 }
 
 function verdictOf({ checks }: SoakTotals, isComplete: boolean): Verdict {
@@ -129,7 +140,10 @@ function printerOf({ json }: SoakFlags, status: StatusLine): (report: Report) =>
 function linesOf(report: Report, time: string): string[] {
   switch (report.event) {
     case 'started':
-      return [`Writing to ${report.topics.join(' and ')}. Press Ctrl-C to finish.`];
+      return [
+        `Writing to ${report.topics.join(' and ')}. Press Ctrl-C to finish.`,
+        `Replication factor: ${report.replicationFactor}, min.insync.replicas: ${report.minInsyncReplicas}`,
+      ];
     case 'pause':
       return [`${report.start.toISOString()} ${report.activity} paused for ${secondsText(report.durationMs)}`];
     case 'violation':
@@ -149,7 +163,7 @@ const checkNames = { group: 'consumer group', reread: 'final reread' } as const;
 const verdictTexts: Readonly<Record<Verdict, string>> = {
   passed: 'Passed: no checked record has a violation.',
   failed: 'FAILED: the cluster has violated its promises. The topics are kept as evidence.',
-  incomplete: 'Incomplete: some partitions could not be written or read to their end. The topics are kept.',
+  incomplete: 'Incomplete: writes were failing at the end, or a partition could not be read. The topics are kept.',
 };
 
 function summaryOf({ acknowledged, checks, pauses }: SoakTotals): string[] {

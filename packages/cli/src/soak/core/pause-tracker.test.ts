@@ -8,3 +8,10 @@ test('a pause lasts from the last progress of the first stalled stream until all
   expect([pauses.onProgress(0, 4000), pauses.onProgress(1, 4100), pauses.onProgress(0, 4200)]).toEqual([0, 3600, 0]);
   expect(pauses.totals).toEqual({ count: 1, longestMs: 3600, totalMs: 3600 });
 });
+
+test('a pause that outlasts the other streams ends with them', () => {
+  const pauses = new PauseTracker(2, 0);
+  expect([pauses.onProgress(0, 500), pauses.onProgress(1, 60_000)]).toEqual([0, 0]);
+  expect([pauses.onEnd(60_100), pauses.onEnd(60_200)]).toEqual([60_100, 0]);
+  expect(pauses.totals).toEqual({ count: 1, longestMs: 60_100, totalMs: 60_100 });
+});

@@ -36,7 +36,18 @@ export class PauseTracker {
     const pausedMs = this.pausedMs(now);
     if (pausedMs > 0) this.#pausedAt ??= Math.min(...this.#progressAt);
     this.#progressAt[stream] = now;
-    if (pausedMs === 0 || now - Math.min(...this.#progressAt) >= minPauseMs) return 0;
+    return now - Math.min(...this.#progressAt) >= minPauseMs ? 0 : this.#endPause(pausedMs);
+  }
+
+  /** Ends the current pause, because the streams have finished. Returns its duration, or 0. */
+  onEnd(now: Millis): Millis {
+    const pausedMs = this.pausedMs(now);
+    this.#progressAt.fill(now);
+    return this.#endPause(pausedMs);
+  }
+
+  #endPause(pausedMs: Millis): Millis {
+    if (pausedMs === 0) return 0;
     this.#pausedAt = undefined;
     const { count, longestMs, totalMs } = this.#totals;
     this.#totals = { count: count + 1, longestMs: Math.max(longestMs, pausedMs), totalMs: totalMs + pausedMs };

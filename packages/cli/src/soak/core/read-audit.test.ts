@@ -88,3 +88,14 @@ test('a correct log passes however it is redelivered, and the removal of any ack
     expect([checked, lost, others], `seed ${seed}`).toEqual([acknowledged.length - expectedLost, expectedLost, {}]);
   }
 });
+
+test('a consumer that has read a record before its acknowledgment lags once later records are acknowledged', () => {
+  const ledger = new SendLedger();
+  const audit = new ReadAudit(ledger);
+  const number = ledger.next();
+  audit.onRead({ number, offset: 0 });
+  ledger.settle(number, 'acknowledged');
+  expect(audit.isCaughtUp).toBe(true);
+  ledger.settle(ledger.next(), 'acknowledged');
+  expect(audit.isCaughtUp).toBe(false);
+});

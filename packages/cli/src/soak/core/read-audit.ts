@@ -56,7 +56,7 @@ export class ReadAudit {
 
   /** True if the consumer has read the latest acknowledged record. */
   get isCaughtUp(): boolean {
-    return this.#waiting.length > 0 || this.#nextNumber > this.#ledger.lastAcknowledged;
+    return Math.max(this.#nextNumber - 1, this.#waiting.at(-1)?.number ?? -1) >= this.#ledger.lastAcknowledged;
   }
 
   /** True if retention may delete the next records. The caller must then call `onLogStart` before each batch. */
