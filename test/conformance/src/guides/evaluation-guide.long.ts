@@ -59,6 +59,8 @@ test('the soak test finds no violation during the faults of the evaluation guide
   cleanup.defer(() => void forwarder.close());
   const trial = { directory, links, bucketPort: (forwarder.address() as AddressInfo).port };
   const cluster = await startHosts(trial, store, cleanup);
+  const restarted: number[] = [];
+  for (const node of cluster.nodes) cleanup.use(restartAfterExit(node, () => restarted.push(node.nodeId)));
 
   const connection = ['--bootstrap-server', cluster.bootstrap, '--command-config', `${directory}/admin.properties`];
   const soak = cleanup.use(new BackgroundProcess(tidelogCommand('debug', 'soak', '--json', ...connection)));
@@ -68,7 +70,11 @@ test('the soak test finds no violation during the faults of the evaluation guide
     const before = printed().length;
     await Promise.all(hosts.map((host) => apply(fault, host, trial)));
     await sleep(restartDelayMs);
+    const killed = fault.command.startsWith('fuser -k 9092') ? hosts : [];
+    await expect.poll(() => restarted.length, pollOptions).toBeGreaterThanOrEqual(killed.length);
     await expect.poll(() => remainingProblems(connection), pollOptions).toEqual([]);
+    // A node that exceeds its memory limit is killed without a log line.
+    expect(restarted.splice(0), `the nodes that exited during "${fault.name}"`).toEqual(killed);
     const events = printed()
       .slice(before)
       .map((line) => JSON.parse(line) as { activity: string; durationMs?: number });
@@ -90,6 +96,7 @@ test('the soak test finds no violation during the faults of the evaluation guide
   soak.kill('SIGINT');
   expect(await soak.exited, soak.output.slice(-4000)).toBe(0);
   process.stdout.write(`${printed().at(-1)}\n`);
+  expect([restarted, cluster.nodes.every((node) => node.isRunning)]).toEqual([[], true]);
   expect(cluster.nodes.flatMap((node) => suspiciousLines(node.output()))).toEqual([]);
 });
 
@@ -123,16 +130,17 @@ async function startHosts(trial: Trial, store: ObjectStore, cleanup: AsyncDispos
     node.runtime = { ...node.runtime, server: cgroup.wrap([...links.launcherOf(node.nodeId), ...node.runtime.server]) };
   }
   await cluster.startAll();
-  for (const node of cluster.nodes) cleanup.use(restartAfterExit(node));
   return cluster;
 }
 
 /** Stands for the guide's restart loop. */
-function restartAfterExit(node: NodeProcess): Disposable {
+function restartAfterExit(node: NodeProcess, onRestart: () => void): Disposable {
   let runningAt = Date.now();
   return setInterval(() => {
     if (node.isRunning) runningAt = Date.now();
-    else if (Date.now() - runningAt >= restartDelayMs) node.spawn();
+    if (Date.now() - runningAt < restartDelayMs) return;
+    node.spawn();
+    onRestart();
   }, 100);
 }
 
