@@ -142,9 +142,9 @@ export class Soak {
 
   /** Each partition has its own producer, so that an outage of one does not stop the writes to the others. */
   #writePlain(target: Partition, stop: AbortSignal): Promise<boolean> {
-    return this.#retry('writes', stop, async () => {
+    return this.#write('writes', stop, async () => {
       await using producer = this.#kafka.producer();
-      while (!stop.aborted) {
+      do {
         const records = nextRecords([target]);
         let outcome: Outcome = 'unknown';
         try {
@@ -155,14 +155,14 @@ export class Soak {
         }
         this.#onProgress('writes', target.partition);
         await sleep(sendIntervalMs);
-      }
+      } while (!stop.aborted);
     });
   }
 
   #writeTransactions(targets: readonly Partition[], stop: AbortSignal): Promise<boolean> {
-    return this.#retry('transactions', stop, async () => {
+    return this.#write('transactions', stop, async () => {
       await using producer = this.#kafka.producer({ transactionalId: this.#options.name });
-      for (let count = 1; !stop.aborted; count++) {
+      for (let count = 1; count === 1 || !stop.aborted; count++) {
         const end = count % transactionsPerAbort === 0 ? 'abort' : 'commit';
         await transact(producer, nextRecords(targets), end);
         this.#onProgress('transactions', 0);
@@ -237,23 +237,34 @@ export class Soak {
   }
 
   /**
-   * Repeats an attempt until it succeeds, or resolves to false if the signal aborts first. An error is reported once
-   * while it persists.
+   * Runs a writer until the stop. A writer that was failing gets a last attempt, which also aborts its open
+   * transaction. Resolves to false if that fails too.
    */
-  async #retry(activity: Activity, signal: AbortSignal, attempt: () => Promise<void>): Promise<boolean> {
+  async #write(activity: Activity, stop: AbortSignal, writer: () => Promise<void>): Promise<boolean> {
+    return (await this.#retry(activity, stop, writer)) || (await this.#attempt(activity, writer));
+  }
+
+  /** Repeats a task until it succeeds, or resolves to false if the signal aborts first. */
+  async #retry(activity: Activity, signal: AbortSignal, task: () => Promise<void>): Promise<boolean> {
     while (!signal.aborted) {
-      try {
-        await attempt();
-        return true;
-      } catch (error) {
-        // If closing the client fails too, `suppressed` is the original error.
-        const { message } = toError((error as Partial<SuppressedError>).suppressed ?? error);
-        if (this.#lastErrors.get(activity) !== message) this.#options.onEvent({ event: 'error', activity, message });
-        this.#lastErrors.set(activity, message);
-        await sleep(retryDelayMs);
-      }
+      if (await this.#attempt(activity, task)) return true;
+      await sleep(retryDelayMs);
     }
     return false;
+  }
+
+  /** Resolves to false if the task fails. An error is reported once while it persists. */
+  async #attempt(activity: Activity, task: () => Promise<void>): Promise<boolean> {
+    try {
+      await task();
+      return true;
+    } catch (error) {
+      // If closing the client fails too, `suppressed` is the original error.
+      const { message } = toError((error as Partial<SuppressedError>).suppressed ?? error);
+      if (this.#lastErrors.get(activity) !== message) this.#options.onEvent({ event: 'error', activity, message });
+      this.#lastErrors.set(activity, message);
+      return false;
+    }
   }
 }
 
