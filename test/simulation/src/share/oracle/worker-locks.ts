@@ -16,6 +16,7 @@ export function watchWorkerLocks(
   onFetch: (nodeId: number | undefined) => void,
 ): RequestListener {
   const sentAt = new WeakMap<object, Millis>();
+  /** By worker ID and token: when the latest request was sent that acquired or renewed the lock. */
   const renewedAt = new Map<string, Millis>();
   return {
     onSent({ api, request, nodeId }) {
@@ -26,24 +27,24 @@ export function watchWorkerLocks(
     },
     onCompleted({ api, request, response }) {
       if (api !== FetchJobs || response === undefined) return;
-      const { errorCode, lost } = response as ResponseOf<typeof FetchJobs>;
+      const { errorCode, lost, jobs } = response as ResponseOf<typeof FetchJobs>;
       if (errorCode !== ErrorCode.NONE) return;
-      const { workerId, lockMs, outcomes, held, maxJobs } = request as RequestOf<typeof FetchJobs>;
-      const lockedUntil = (sentAt.get(request as object) ?? -Infinity) + certainShare * lockMs;
+      const { workerId, lockMs, outcomes, held } = request as RequestOf<typeof FetchJobs>;
+      const requestedAt = sentAt.get(request as object) ?? -Infinity;
       replaced.onConfirmed(
         request as RequestOf<typeof FetchJobs>,
         response as ResponseOf<typeof FetchJobs>,
-        lockedUntil,
+        requestedAt + certainShare * lockMs,
       );
-      // A request that neither lists nor acquires a job confirms no lock.
-      if (held.length === 0 && maxJobs === 0) return;
-      const elapsedMs = cluster.scheduler.now - (renewedAt.get(workerId) ?? -Infinity);
-      renewedAt.set(workerId, sentAt.get(request as object) ?? -Infinity);
-      // A finished job is reported as lost if an earlier request has applied its outcome.
-      const running = lost.find((token) => !outcomes.some((outcome) => outcome.token === token));
-      if (running === undefined || elapsedMs >= certainShare * lockMs) return;
-      const detail = `the job with token ${running} was lost ${elapsedMs.toFixed(0)} ms after its renewal`;
-      cluster.fail(new Violation('live worker lost a job', detail));
+      for (const token of [...held, ...jobs.map((job) => job.token)])
+        if (!lost.includes(token)) renewedAt.set(`${workerId} ${token}`, requestedAt);
+      for (const token of lost) {
+        const elapsedMs = cluster.scheduler.now - (renewedAt.get(`${workerId} ${token}`) ?? -Infinity);
+        // A finished job is reported as lost if an earlier request has applied its outcome.
+        if (elapsedMs >= certainShare * lockMs || outcomes.some((outcome) => outcome.token === token)) continue;
+        const detail = `the job with token ${token} was lost ${elapsedMs.toFixed(0)} ms after its renewal`;
+        cluster.fail(new Violation('live worker lost a job', detail));
+      }
     },
   };
 }
