@@ -14,7 +14,7 @@ import { mirrorMutations } from './mirror/mirror-mutations.ts';
 import { runMirrorSeed } from './mirror/run-mirror-seed.ts';
 import { updateMutationSeeds, type SearchedMutation } from './mutations/mutation-search.ts';
 import { mutations as otherMutations, testedMutations } from './mutations/mutations.ts';
-import { runSeed, type RunResult } from './run-seed.ts';
+import { rerun, runSeed, type RunResult } from './run-seed.ts';
 import { runIncidents } from './tiering/incidents/run-incidents.ts';
 import { tieringMutations } from './tiering/tiering-mutations.ts';
 
@@ -100,7 +100,7 @@ async function run(seed: number, liveness: LivenessScenario | undefined): Promis
   const result = await simulate({ ...options, onLine: flags.verbose || flags.debug ? print : undefined });
   const runsTwice = flags.twice || seed % determinismInterval === 0;
   if (!runsTwice || result.violation !== undefined) return result;
-  const again = await simulate(options);
+  const again = await rerun(() => simulate(options));
   if (again.traceHash === result.traceHash) return result;
   const [one, other] = [result, again].map(({ traceHash, events }) => `${traceHash} after ${events} events`);
   const message = `two runs of the seed produced different traces: ${one}, ${other}`;

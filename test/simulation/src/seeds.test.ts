@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { withAllFeatures, withoutOptionalFeatures } from './cluster/settings.ts';
 import { hostFaults } from './faults/host-faults.ts';
-import { runSeed } from './run-seed.ts';
+import { rerun, runSeed } from './run-seed.ts';
 
 const isAll = process.env['TIDELOG_CONFORMANCE'] === 'all';
 
@@ -17,7 +17,7 @@ test('a short run with all features violates no invariant, and produces the same
   const first = await runSeed(options);
   expect(first.violation, first.state).toBeUndefined();
   expect(first.acknowledged).toBeGreaterThan(20);
-  if (isAll) expect((await runSeed(options)).traceHash).toBe(first.traceHash);
+  if (isAll) expect((await rerun(() => runSeed(options))).traceHash).toBe(first.traceHash);
 });
 
 test.each(isAll ? [3, 4, 6] : [3])(

@@ -141,9 +141,10 @@ export async function runJobs(application: Application, history: JobHistory): Pr
       crash.reject(new SimulatedCrash(`${job.name} crashed the worker`));
       return await crash.promise;
     }
-    if (behavior === 'unrecoverable') throw new UnrecoverableError('cannot succeed');
+    if (behavior === 'unrecoverable') throw withFixedStack(new UnrecoverableError('cannot succeed'));
     if (behavior === 'postpones' && random.next() < 0.5) throw new RetryLater({ delayMs: 500 });
-    if (behavior === 'fails' || (behavior === 'flaky' && attempt === 1)) throw new Error('failed deliberately');
+    if (behavior === 'fails' || (behavior === 'flaky' && attempt === 1))
+      throw withFixedStack(new Error('failed deliberately'));
     history.onCompleted(job);
   };
   const work = async (): Promise<void> => {
@@ -158,4 +159,10 @@ export async function runJobs(application: Application, history: JobHistory): Pr
     }
   };
   await Promise.race([work(), crash.promise]);
+}
+
+/** A worker sends the stack trace to the broker. A real one would make the run depend on the path of the checkout. */
+function withFixedStack(error: Error): Error {
+  error.stack = `${String(error)}\n    at handle (jobs.ts:1:1)`;
+  return error;
 }
