@@ -1,5 +1,6 @@
 import { Chunks, must } from '@tidelog/base';
 import { buildBatch, buildEndTxnMarker, type BatchInput } from '@tidelog/protocol';
+import { array, assert as holds, constantFrom, nat, property, tuple } from 'fast-check';
 import { expect, test } from 'vitest';
 import { topic } from '../serde/topic.ts';
 import { PartitionBuffer } from './partition-buffer.ts';
@@ -227,4 +228,35 @@ test('small responses that are stored together keep their counts of records and 
   buffer.setPaused(true);
   buffer.rewind();
   expect(buffer).toMatchObject({ bufferedRecords: 4, bufferedBytes: 4 * batchOf([0]).length + 3 * partial.length });
+});
+
+test('no sequence of fetches, seeks and rewinds gives an offset a lower epoch than the record before it', () => {
+  const epochAt = (offset: number): number => Math.max(0, Math.floor(offset / 2));
+  const steps = {
+    seek: (buffer, offset) => buffer.seek(offset),
+    seekToCommit: (buffer, offset) => buffer.seek(offset, epochAt(offset - 1)),
+    clear: (buffer) => buffer.clearPosition(),
+    fetch(buffer) {
+      const { position } = buffer;
+      if (position !== undefined) accept(buffer, [batchOf([position], { partitionLeaderEpoch: epochAt(position) })]);
+    },
+    abandon(buffer) {
+      buffer.take(100)?.release();
+      buffer.rewind();
+    },
+    skip: (buffer, offset) => void buffer.skipAbandoned([buffer.committable ?? 0, offset]),
+  } satisfies Record<string, (buffer: PartitionBuffer, offset: number) => void>;
+  const names = Object.keys(steps) as (keyof typeof steps)[];
+  const isUpperBound = property(array(tuple(constantFrom(...names), nat(10))), (history) => {
+    const buffer = bufferAt(0);
+    for (const [name, offset] of history) {
+      steps[name](buffer, offset);
+      const { position = 0, positionEpoch } = buffer;
+      const pairs = Array.from({ length: 20 }, (_, one) => [one, buffer.leaderEpochFor(one)] as const);
+      pairs.push([position, positionEpoch]);
+      expect(pairs.filter(([one, epoch]) => epoch >= 0 && epoch < epochAt(one - 1))).toEqual([]);
+      if (name === 'fetch' && position > 0) expect(positionEpoch).toBe(epochAt(position - 1));
+    }
+  });
+  holds(isUpperBound, { seed: 1, numRuns: 500 });
 });

@@ -35,7 +35,7 @@ export interface OffsetToCommit {
   readonly offset: number;
   /**
    * The leader epoch of the last consumed record, for truncation detection (KIP-320). If it is omitted,
-   * `Consumer.commit` uses the epoch of the last fetched record.
+   * `Consumer.commit` uses the epoch of the last fetched record, or none for an offset after that record.
    */
   readonly leaderEpoch?: number | undefined;
   /** An application-defined string that is stored with the offset. */

@@ -27,6 +27,12 @@ test('a commit names the member, and the leader epoch of its records', async () 
   expect(broker.commits.get('orders-0')).toMatchObject({ committedOffset: 2, committedLeaderEpoch: 0 });
 });
 
+test('a commit of an offset after the fetched records names no leader epoch', async () => {
+  const { broker, commitAt } = await start();
+  await commitAt(3);
+  expect(broker.commits.get('orders-0')).toMatchObject({ committedOffset: 3, committedLeaderEpoch: -1 });
+});
+
 test('a rejected commit fails, and is repeated until it succeeds', async () => {
   const { broker, consumer } = await start();
   broker.failNext(OffsetCommit, ErrorCode.STALE_MEMBER_EPOCH);

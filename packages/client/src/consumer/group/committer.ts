@@ -224,7 +224,7 @@ export class Committer {
     if (offsets.length === 0) return rejections;
     const byTopic = Map.groupBy(offsets, ({ buffer }) => buffer.topic.name);
     const topics = Array.from(byTopic, ([name, of]) => {
-      const partitions = of.map(({ buffer, offset, leaderEpoch = buffer.positionEpoch, metadata }) => ({
+      const partitions = of.map(({ buffer, offset, leaderEpoch = buffer.leaderEpochFor(offset), metadata }) => ({
         partitionIndex: buffer.partition,
         committedOffset: offset,
         committedLeaderEpoch: leaderEpoch,

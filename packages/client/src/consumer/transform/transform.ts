@@ -209,7 +209,7 @@ function isRepositioned({ commits, committable = Infinity }: PartitionBuffer): b
 }
 
 function offsetOf(runtime: ConsumerRuntime, { lease, topicId, prepared }: Part, offset: number): OffsetToCommit {
-  const { name, topic, partition, positionEpoch: leaderEpoch, commits } = lease.buffer;
+  const { name, topic, partition, commits } = lease.buffer;
   // Check here that the consumer still owns the partition. The coordinator's epoch check is not enough, because a
   // member that lost the partition may have rejoined with a valid epoch.
   if (!runtime.buffers.has(lease.buffer) || lease.buffer.topicId !== topicId) {
@@ -217,7 +217,7 @@ function offsetOf(runtime: ConsumerRuntime, { lease, topicId, prepared }: Part, 
     throw new KafkaError('STALE_MEMBER_EPOCH', text);
   }
   const metadata = prepared?.metadata ?? commits.defaultMetadata;
-  return { topic: topic.name, topicId, partition, offset, leaderEpoch, metadata };
+  return { topic: topic.name, topicId, partition, offset, leaderEpoch: lease.buffer.leaderEpochFor(offset), metadata };
 }
 
 /**
@@ -260,10 +260,11 @@ export async function commitPositions<M>(transform: Transform<M>): Promise<void>
   try {
     const committed = await producer.transaction(async (transaction) => {
       positions = duePositions(transform).map((buffer) => {
-        const { source, partition, positionEpoch: leaderEpoch, commits } = buffer;
+        const { source, partition, commits } = buffer;
         const { name: topic } = buffer.topic;
         const { topicId = cluster.metadata.image.topics.get(topic)?.topicId } = buffer;
         const offset = must(buffer.nextCommit);
+        const leaderEpoch = buffer.leaderEpochFor(offset);
         const kept = offset === commits.offset ? commits.metadata : commits.defaultMetadata;
         const metadata = stores?.of(buffer).metadata ?? kept;
         return { buffer, source, topicId, topic, partition, offset, leaderEpoch, metadata };
