@@ -1,9 +1,12 @@
 /** Tests a running cluster in which the wall clocks of some or all nodes jump. */
-import { SeededRandom } from '@tidelog/base';
+import { must, SeededRandom } from '@tidelog/base';
 import { ErrorCode, FindCoordinator, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { pickSettings, withoutOptionalFeatures } from '../cluster/settings.ts';
 import { SimCluster } from '../cluster/sim-cluster.ts';
+import type { FaultContext } from '../faults/fault.ts';
+import { faultsNamed } from '../mutations/mutating.ts';
+import { ShareWorkload } from '../share/share-workload.ts';
 import { Admin } from '../workload/admin.ts';
 import { Application } from '../workload/application.ts';
 import { SimClient } from '../workload/sim-client.ts';
@@ -77,4 +80,23 @@ test('an offset that was committed while the wall clock was set back survives th
   const fetched = await run(() => client.call(OffsetFetch, { groups: [{ groupId: 'g', topics: null }] }));
   expect(fetched?.groups?.[0]?.topics[0]?.partitions[0]?.committedOffset).toBe(5);
   expect(cluster.violation).toBeUndefined();
+});
+
+test('a node restarts with the right date after the share workload has corrected a wrong one', async () => {
+  const random = new SeededRandom(1);
+  const settings = { ...pickSettings(random), ...withoutOptionalFeatures, brokers: 3 };
+  const cluster = new SimCluster({ random, settings, onLine: () => undefined });
+  const workload = new ShareWorkload(cluster, random);
+  const context = { cluster, random, note: () => undefined, later: () => undefined } as unknown as FaultContext;
+  let wasInPast = false;
+  for (let round = 0; round < 20; round++) {
+    for (const node of cluster.nodes) node.start();
+    expect(cluster.nodes.filter(({ wall }) => Math.abs(wall.offsetMs) > 10_000)).toHaveLength(0);
+    await cluster.runUntil(() => cluster.nodes.every(({ node }) => node !== undefined), 10_000);
+    must(faultsNamed('wrong date')[0]).inject(context);
+    wasInPast ||= cluster.nodes.some(({ wall }) => wall.offsetMs < -10_000);
+    workload.heal();
+    for (const node of cluster.nodes) node.kill();
+  }
+  expect(wasInPast).toBe(true);
 });

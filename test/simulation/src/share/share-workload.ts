@@ -117,7 +117,11 @@ export class ShareWorkload {
     this.#stopFaults?.();
     for (const slot of this.#slots) slot.heal();
     // A leader delivers records by its own clock, so the operator corrects clocks that have jumped back.
-    for (const { wall } of this.#cluster.nodes) if (wall.offsetMs < -10_000) wall.offsetMs = 0;
+    for (const { wall, correctDate } of this.#cluster.nodes) {
+      // A wrong date must end first, or its later correction would move the clock into the future.
+      correctDate?.();
+      if (wall.offsetMs < -10_000) wall.offsetMs = 0;
+    }
   }
 
   stopProducing(): void {
