@@ -7,21 +7,12 @@
  * that error as an acknowledgment, and a batch with an old sequence number may have been rejected and never stored.
  */
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
-import type { VerificationGuard } from '../outcomes.ts';
+import type { Verification } from './pending-verifications.ts';
 import { isNextSequence, lastSequenceOf, type ProducerEntry, type TransactionMarker } from './producer-entry.ts';
 
 export interface Rejection {
   readonly error: ErrorCode;
   readonly detail: string;
-}
-
-/** The verification state of a transaction that has no batch in the log yet. */
-export interface Verification {
-  readonly guard: VerificationGuard;
-  readonly lowestSequence: number;
-  readonly producerEpoch: number;
-  readonly supportsEpochBump: boolean;
-  readonly startedAt: number;
 }
 
 export interface BatchContext {

@@ -190,8 +190,10 @@ describe('a transaction', () => {
     const partition = new Partition();
     const verificationGuard = partition.verify(0);
     const next = { ...verified, producerEpoch: 4, verificationGuard: partition.verify(0, 4) };
-    expect(partition.send(0, { ...verified, verificationGuard })).toBe('INVALID_TXN_STATE');
+    expect(partition.send(0, { ...next, verificationGuard })).toBe('INVALID_TXN_STATE');
+    expect(partition.send(0, { ...next, producerEpoch: 3 })).toBe('INVALID_TXN_STATE');
     expect(partition.send(0, next)).toBe('appended');
+    expect(partition.send(0, { ...verified, verificationGuard })).toBe('INVALID_PRODUCER_EPOCH');
   });
 });
 

@@ -1,5 +1,6 @@
 import { Chunks, must } from '@tidelog/base';
 import { buildBatch, buildEndTxnMarker, ErrorCode, readBatchHeader, type BatchHeader } from '@tidelog/protocol';
+import { array, assert as holds, boolean, nat, property, record } from 'fast-check';
 import { expect, test } from 'vitest';
 import { expiryClockAt } from '../expiry-clock.ts';
 import type { VerificationGuard } from '../outcomes.ts';
@@ -60,13 +61,24 @@ test.each([
   expect(errorOf(producers, data(epoch), guard)).toBe(error);
 });
 
-test('a fenced producer does not invalidate the verification of the current producer epoch', () => {
-  const producers = new Producers();
-  const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump: true, wallNow: 1 };
-  const guard = producers.startVerification(batch);
-  const late = producers.startVerification({ ...batch, producerEpoch: 5 });
-  expect(errorOf(producers, data(5), late)).toBe(ErrorCode.INVALID_TXN_STATE);
-  expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.NONE);
+test('verifications that the coordinator rejects do not affect a producer, whatever their epoch and protocol', () => {
+  const unconfirmed = array(record({ producerEpoch: nat(9), supportsEpochBump: boolean() }));
+  const isUnaffected = property(boolean(), unconfirmed, unconfirmed, (supportsEpochBump, before, during) => {
+    const producers = new Producers();
+    const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump, wallNow: 1 };
+    for (const other of before) producers.startVerification({ ...batch, ...other });
+    const guard = producers.startVerification(batch);
+    for (const other of during) producers.startVerification({ ...batch, ...other });
+    // The marker of the previous transaction arrives during the verification.
+    end(producers, supportsEpochBump ? 6 : 5, 0);
+    expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.NONE);
+    expect(errorOf(producers, data(7), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
+    // Its own marker ends the verification, even if the producer has expired since.
+    end(producers, supportsEpochBump ? 7 : 6, 1);
+    expect([...producers.evictOldest(0, () => true)]).toContain(1);
+    expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
+  });
+  holds(isUnaffected, { seed: 1 });
 });
 
 test('a delayed retry from an ended transaction does not block the next transaction of the same epoch', () => {

@@ -8,7 +8,7 @@
  * A batch updates the state when it is accepted, before it is written. `revertTo` undoes batches after a failed write
  * or a truncation. If it cannot, the state is marked as lost and must be rebuilt from the log.
  */
-import { must, type Millis } from '@tidelog/base';
+import type { Millis } from '@tidelog/base';
 import { ErrorCode, type BatchHeader } from '@tidelog/protocol';
 import {
   decideSequenceGap,
@@ -19,7 +19,8 @@ import {
 } from './compacted-sequences.ts';
 import type { ExpiryClock } from '../expiry-clock.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from '../outcomes.ts';
-import { checkDataBatch, checkEpoch, checkMarker, type Rejection, type Verification } from './producer-checks.ts';
+import { PendingVerifications, type VerificationStart } from './pending-verifications.ts';
+import { checkDataBatch, checkEpoch, checkMarker, type Rejection } from './producer-checks.ts';
 import { ProducerHistory } from './producer-history.ts';
 import {
   findDuplicate,
@@ -32,16 +33,6 @@ import {
   type TransactionMarker,
 } from './producer-entry.ts';
 
-/**
- * The maximum number of pending verifications. Without a limit they could grow forever, because clients can send any
- * producer ID, and a verification that the coordinator rejects is never cleared by a batch.
- */
-const verificationsMax = 10_000;
-/**
- * The minimum age at which a pending verification expires. A short producer.id.expiration.ms must not remove one while
- * its request is in flight, because the producer would get the fatal error INVALID_TXN_STATE.
- */
-const verificationMinAgeMs = 86_400_000;
 /** An eviction finds the newest producers from about this many of them, because sorting all would take too long. */
 const keptSamples = 64;
 const producersPerStep = 1024;
@@ -79,8 +70,7 @@ export interface ProducerChecks {
 
 export class Producers {
   readonly #entries = new Map<number, ProducerEntry>();
-  /** Pending verifications by producer ID, least recently used first. */
-  readonly #verifications = new Map<number, Verification>();
+  readonly #verifications = new PendingVerifications();
   /**
    * The entries whose timestamps had expired at the last `expire` call. The next call removes those whose producer has
    * not written since.
@@ -154,14 +144,13 @@ export class Producers {
     if (checks.marker !== undefined) return checkMarker(header, checks.marker, { entry, ...checks });
     const outdated = checkEpoch(header, entry);
     if (outdated !== undefined) return outdated;
-    const verification = this.#verifications.get(header.producerId);
-    if (checks.verificationRequired && header.isTransactional && !this.#hasOpenTransaction(header)) {
-      if (verification === undefined || verification.guard !== checks.verificationGuard) {
-        const detail =
-          `producer ${header.producerId} epoch ${header.producerEpoch}: the coordinator has not confirmed that ` +
-          'this partition is in the transaction';
-        return { error: ErrorCode.INVALID_TXN_STATE, detail };
-      }
+    const verification = this.#verifications.find(header, checks.verificationGuard);
+    const needsVerification = checks.verificationRequired && header.isTransactional;
+    if (needsVerification && verification === undefined && !this.#hasOpenTransaction(header)) {
+      const detail =
+        `producer ${header.producerId} epoch ${header.producerEpoch}: the coordinator has not confirmed that ` +
+        'this partition is in the transaction';
+      return { error: ErrorCode.INVALID_TXN_STATE, detail };
     }
     const lastOffset = entry === undefined ? -1 : lastOffsetOf(entry);
     const isInherited = lastOffset >= 0 && lastOffset < (checks.inheritedBelow ?? 0);
@@ -176,8 +165,7 @@ export class Producers {
   decideGap(header: BatchHeader, facts: Omit<GapFacts, 'entry' | 'rejected'>): GapDecision {
     const entry = this.#entries.get(header.producerId);
     // A producer that bumps its epoch for each transaction starts it with sequence 0.
-    if (entry === undefined || this.#verifications.get(header.producerId)?.supportsEpochBump === true)
-      return 'outOfOrder';
+    if (entry === undefined || this.#verifications.supportsEpochBump(header)) return 'outOfOrder';
     return decideSequenceGap(header, { ...facts, entry, rejected: this.#rejected.get(entry) });
   }
 
@@ -198,7 +186,7 @@ export class Producers {
     this.#put(after, before, firstOffset + header.lastOffsetDelta);
     if (after.currentTxnFirstOffset === firstOffset && (before?.currentTxnFirstOffset ?? -1) < 0) {
       this.#open.push({ producerId: header.producerId, firstOffset });
-      this.#verifications.delete(header.producerId);
+      this.#verifications.onOpened(header);
     }
   }
 
@@ -206,7 +194,7 @@ export class Producers {
   onMarker(header: BatchHeader, marker: TransactionMarker, offset: number): EndedTransaction | undefined {
     const before = this.#entries.get(header.producerId);
     this.#put(withMarker(before, header, marker), before, offset);
-    this.#endVerification(header);
+    this.#verifications.onMarker(header);
     const firstOffset = before?.currentTxnFirstOffset ?? -1;
     if (firstOffset < 0) return undefined;
     this.#open = this.#open.filter((transaction) => transaction.firstOffset !== firstOffset);
@@ -292,10 +280,7 @@ export class Producers {
       if (before.has(entry)) this.#entries.delete(entry.producerId);
       else this.#expiryCandidates.add(entry);
     }
-    for (const [producerId, verification] of this.#verifications) {
-      const hasExpired = clock.ageOf(verification.startedAt) >= Math.max(expirationMs, verificationMinAgeMs);
-      if (hasExpired) this.#verifications.delete(producerId);
-    }
+    this.#verifications.expire(clock, expirationMs);
   }
 
   /**
@@ -357,25 +342,7 @@ export class Producers {
    * already open in this partition.
    */
   startVerification(batch: VerificationStart): VerificationGuard | undefined {
-    const { producerId, producerEpoch, baseSequence, supportsEpochBump, wallNow } = batch;
-    const entry = this.#entries.get(producerId);
-    if (entry?.producerEpoch === producerEpoch && entry.currentTxnFirstOffset >= 0) return undefined;
-    const known = this.#verifications.get(producerId);
-    // A fenced producer must not replace the verification of a newer epoch. Return a guard that no append can use.
-    if (known !== undefined && known.producerEpoch > producerEpoch) return { producerId };
-    const same = known?.producerEpoch === producerEpoch ? known : undefined;
-    const verification: Verification = {
-      guard: same?.guard ?? { producerId },
-      lowestSequence: Math.min(baseSequence, same?.lowestSequence ?? Infinity),
-      producerEpoch,
-      supportsEpochBump,
-      startedAt: same?.startedAt ?? wallNow,
-    };
-    this.#verifications.delete(producerId);
-    this.#verifications.set(producerId, verification);
-    if (this.#verifications.size > verificationsMax)
-      this.#verifications.delete(must(this.#verifications.keys().next().value));
-    return verification.guard;
+    return this.#hasOpenTransaction(batch) ? undefined : this.#verifications.start(batch);
   }
 
   describe(): ProducerState[] {
@@ -389,19 +356,7 @@ export class Producers {
     }));
   }
 
-  /**
-   * Clears the verification state of the transaction that a marker ends, but keeps the state of any later transaction.
-   * If every transaction bumps the producer epoch (KIP-890), the marker already carries the epoch of the next
-   * transaction. A retried marker may arrive when the producer is even further ahead.
-   */
-  #endVerification({ producerId, producerEpoch }: BatchHeader): void {
-    const verification = this.#verifications.get(producerId);
-    if (verification === undefined || verification.producerEpoch > producerEpoch) return;
-    const isNext = verification.supportsEpochBump && verification.producerEpoch === producerEpoch;
-    if (!isNext) this.#verifications.delete(producerId);
-  }
-
-  #hasOpenTransaction(header: BatchHeader): boolean {
+  #hasOpenTransaction(header: Pick<BatchHeader, 'producerId' | 'producerEpoch'>): boolean {
     const entry = this.#entries.get(header.producerId);
     return entry?.producerEpoch === header.producerEpoch && entry.currentTxnFirstOffset >= 0;
   }
@@ -426,12 +381,4 @@ export interface EvictionPass {
   readonly shouldEvict: boolean;
   /** The wall-clock time at which the idle period started. */
   readonly idleSince: number;
-}
-
-export interface VerificationStart {
-  readonly producerId: number;
-  readonly producerEpoch: number;
-  readonly baseSequence: number;
-  readonly supportsEpochBump: boolean;
-  readonly wallNow: number;
 }
