@@ -33,6 +33,7 @@ async function startProducer() {
 test('from Produce v12, the leader adds each partition to the transaction, so that it gets a marker', async () => {
   const { virtual, replicas, producer, produce } = await startProducer();
   expect(await produce(12, [{}, {}])).toEqual(['NONE', 'NONE']);
+  expect(replicas.map(({ log }) => log?.producers.verifying)).toEqual([0, 0]);
   await virtual.request(EndTxn, { ...producer, committed: true });
   expect(replicas.map(({ lastStableOffset }) => lastStableOffset)).toEqual([2, 2]);
 });
@@ -47,6 +48,7 @@ test.each([
   const { replicas, produce } = await startProducer();
   expect(await produce(version, headers)).toEqual(headers.map(() => error));
   expect(replicas.map(({ logEndOffset }) => logEndOffset)).toEqual([0, 0]);
+  expect(replicas.map(({ log }) => log?.producers.verifying)).toEqual([0, 0]);
 });
 
 test('a transactional batch is rejected if the broker became leader after skipping its verification', async () => {
@@ -62,6 +64,7 @@ test('a transactional batch is rejected if the broker became leader after skippi
     produced: [{ name: 't', topicId: '', batches: [{ index: 0, records, header: readBatchHeader(records) }] }],
     apiVersion: 12,
     nameOf: () => 't',
+    onStarted: (guard) => guard.release(),
     replicaOf: () => (isHere ? cluster.broker(1).replicas.get('t', 0) : undefined),
   });
   const admission = runSteps(steps);

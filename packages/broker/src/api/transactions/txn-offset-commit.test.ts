@@ -1,6 +1,7 @@
 /**
  * Tests that a zombie group member cannot commit transactional offsets even if its producer is not fenced (KIP-447).
  */
+import { must } from '@tidelog/base';
 import { newPartition } from '@tidelog/metadata';
 import {
   AddOffsetsToTxn,
@@ -148,4 +149,16 @@ test('a commit with the ID of a deleted topic does not apply to the recreated to
   standalone.commit({ type: 'topic', name, topicId }, newPartition({ topicId, partitionId: 0, replicas: [1] }));
   const noMember = { memberId: '', generationIdOrMemberEpoch: -1 };
   expect(await commit(noMember, { name, offset: 5, apiVersion: 6 })).toBe('UNKNOWN_TOPIC_ID');
+});
+
+test.each([4, 5])('a v%i commit with a forged epoch leaves no state, and blocks no producer', async (apiVersion) => {
+  const commitAs = async (producerEpoch: number): Promise<unknown[]> => {
+    const topics = [{ name: 'kept', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] }];
+    const request = { ...producer, producerEpoch, groupId, topics };
+    const response = await standalone.request(TxnOffsetCommit, request, { apiVersion });
+    const { verifying } = must(standalone.broker.replicas.get('__consumer_offsets', 0)?.log).producers;
+    return [errorName(must(response.topics[0]?.partitions[0]).errorCode), verifying];
+  };
+  expect(await commitAs(32_000)).toEqual(['INVALID_PRODUCER_EPOCH', 0]);
+  expect(await commitAs(producer.producerEpoch)).toEqual(['NONE', 0]);
 });

@@ -1,11 +1,10 @@
 /**
- * The verifications (KIP-890) of transactions that have no batch in the log yet. A verification starts before the
- * coordinator has checked the request, whose producer ID and epoch may be stale or forged. It therefore affects only
- * requests with the same producer ID, epoch and transaction protocol.
+ * The verifications (KIP-890) of the requests in flight. A verification starts before the coordinator has checked the
+ * request, whose producer ID and epoch may be stale or forged. It therefore ends with its last request, and affects
+ * only requests with the same producer ID, epoch and transaction protocol.
  */
-import { getOrCreate, must, type Millis } from '@tidelog/base';
+import { getOrCreate } from '@tidelog/base';
 import type { BatchHeader } from '@tidelog/protocol';
-import type { ExpiryClock } from '../expiry-clock.ts';
 import type { VerificationGuard } from '../outcomes.ts';
 
 type Producer = Pick<BatchHeader, 'producerId' | 'producerEpoch'>;
@@ -13,59 +12,50 @@ type Producer = Pick<BatchHeader, 'producerId' | 'producerEpoch'>;
 export interface VerificationStart extends Producer {
   readonly baseSequence: number;
   readonly supportsEpochBump: boolean;
-  readonly wallNow: number;
 }
 
-/** The object itself is the guard that the append must present. */
-export interface Verification extends Producer {
+export interface Verification extends VerificationGuard {
+  readonly producerEpoch: number;
   readonly supportsEpochBump: boolean;
-  readonly startedAt: number;
   lowestSequence: number;
+  /** The number of `start` calls that have not been released. */
+  requests: number;
 }
-
-/** Clients can send any producer ID, and no batch clears a verification that the coordinator has rejected. */
-const maxVerifications = 10_000;
-/**
- * The minimum age at which a verification expires. A short producer.id.expiration.ms must not remove one while its
- * request is in flight, because the producer would get the fatal error INVALID_TXN_STATE.
- */
-const minAgeMs: Millis = 86_400_000;
 
 export class PendingVerifications {
-  /** Least recently used first. */
-  readonly #all = new Set<Verification>();
   /** The inner maps use `keyOf`. */
   readonly #byProducerId = new Map<number, Map<number, Verification>>();
 
-  start(batch: VerificationStart): VerificationGuard {
-    const { producerId, producerEpoch, baseSequence, supportsEpochBump, wallNow } = batch;
+  /** The number of producer IDs that have a verification. */
+  get size(): number {
+    return this.#byProducerId.size;
+  }
+
+  start({ producerId, producerEpoch, baseSequence, supportsEpochBump }: VerificationStart): VerificationGuard {
     const ofProducer = getOrCreate(this.#byProducerId, producerId, () => new Map<number, Verification>());
-    const verification = getOrCreate(ofProducer, keyOf(batch), () => {
-      return { producerId, producerEpoch, supportsEpochBump, startedAt: wallNow, lowestSequence: baseSequence };
-    });
+    const verification: Verification = getOrCreate(ofProducer, keyOf(producerEpoch, supportsEpochBump), () => ({
+      producerEpoch,
+      supportsEpochBump,
+      lowestSequence: baseSequence,
+      requests: 0,
+      release: () => {
+        if (--verification.requests === 0) this.#delete(producerId, verification);
+      },
+    }));
     verification.lowestSequence = Math.min(verification.lowestSequence, baseSequence);
-    this.#all.delete(verification);
-    this.#all.add(verification);
-    if (this.#all.size > maxVerifications) this.#delete(must(this.#all.values().next().value));
+    verification.requests++;
     return verification;
   }
 
   /** Returns the verification of a guard, if it is still pending and belongs to this producer. */
-  find({ producerId, producerEpoch }: Producer, guard: VerificationGuard | undefined): Verification | undefined {
-    const verification = guard as Verification | undefined;
-    if (verification === undefined || !this.#all.has(verification)) return undefined;
-    const isOwn = verification.producerId === producerId && verification.producerEpoch === producerEpoch;
-    return isOwn ? verification : undefined;
+  find(producer: Producer, guard: VerificationGuard | undefined): Verification | undefined {
+    if (guard === undefined) return undefined;
+    return [this.#get(producer, true), this.#get(producer, false)].find((one) => one === guard);
   }
 
   /** Returns true if the producer is starting a transaction, and bumps its epoch for each one. */
-  supportsEpochBump({ producerId, producerEpoch }: Producer): boolean {
-    return this.#byProducerId.get(producerId)?.has(keyOf({ producerEpoch, supportsEpochBump: true })) === true;
-  }
-
-  /** Called for the first batch of a transaction. */
-  onOpened({ producerId, producerEpoch }: Producer): void {
-    this.#deleteWhere(producerId, (one) => one.producerEpoch <= producerEpoch);
+  supportsEpochBump(producer: Producer): boolean {
+    return this.#get(producer, true) !== undefined;
   }
 
   /**
@@ -73,38 +63,30 @@ export class PendingVerifications {
    * producer epoch, the marker already has the epoch of the next transaction. A retried marker may be even older.
    */
   onMarker({ producerId, producerEpoch }: Producer): void {
-    this.#deleteWhere(producerId, (one) => {
-      return one.producerEpoch < producerEpoch || (one.producerEpoch === producerEpoch && !one.supportsEpochBump);
-    });
-  }
-
-  expire(clock: ExpiryClock, expirationMs: Millis): void {
-    for (const verification of this.#all)
-      if (clock.ageOf(verification.startedAt) >= Math.max(expirationMs, minAgeMs)) this.#delete(verification);
+    for (const one of this.#byProducerId.get(producerId)?.values() ?? []) {
+      const isLater = one.supportsEpochBump ? one.producerEpoch >= producerEpoch : one.producerEpoch > producerEpoch;
+      if (!isLater) this.#delete(producerId, one);
+    }
   }
 
   clear(): void {
-    this.#all.clear();
     this.#byProducerId.clear();
   }
 
-  #deleteWhere(producerId: number, hasEnded: (verification: Verification) => boolean): void {
-    for (const verification of this.#byProducerId.get(producerId)?.values() ?? [])
-      if (hasEnded(verification)) this.#delete(verification);
+  #get({ producerId, producerEpoch }: Producer, supportsEpochBump: boolean): Verification | undefined {
+    return this.#byProducerId.get(producerId)?.get(keyOf(producerEpoch, supportsEpochBump));
   }
 
-  #delete(verification: Verification): void {
-    const ofProducer = must(this.#byProducerId.get(verification.producerId));
-    this.#all.delete(verification);
-    ofProducer.delete(keyOf(verification));
-    if (ofProducer.size === 0) this.#byProducerId.delete(verification.producerId);
+  #delete(producerId: number, verification: Verification): void {
+    const ofProducer = this.#byProducerId.get(producerId);
+    const key = keyOf(verification.producerEpoch, verification.supportsEpochBump);
+    // After a marker, a later request can have started another verification with this key.
+    if (ofProducer?.get(key) !== verification) return;
+    ofProducer.delete(key);
+    if (ofProducer.size === 0) this.#byProducerId.delete(producerId);
   }
 }
 
-/** Distinguishes the verifications of one producer ID. */
-function keyOf({
-  producerEpoch,
-  supportsEpochBump,
-}: Pick<Verification, 'producerEpoch' | 'supportsEpochBump'>): number {
+function keyOf(producerEpoch: number, supportsEpochBump: boolean): number {
   return 2 * producerEpoch + (supportsEpochBump ? 1 : 0);
 }

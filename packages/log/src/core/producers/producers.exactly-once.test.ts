@@ -66,7 +66,6 @@ class Partition {
       producerEpoch,
       baseSequence,
       supportsEpochBump: false,
-      wallNow: 0,
     });
   }
 

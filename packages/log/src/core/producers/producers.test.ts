@@ -55,8 +55,8 @@ test.each([
 ])('when a marker follows a verification, $name', ({ epoch, bumps, error }) => {
   const producers = new Producers();
   producers.onBatch(data(0), 0);
-  const batch = { producerId, producerEpoch: epoch, baseSequence: 0, supportsEpochBump: bumps, wallNow: 1 };
-  const guard = producers.startVerification(batch) ?? { producerId };
+  const batch = { producerId, producerEpoch: epoch, baseSequence: 0, supportsEpochBump: bumps };
+  const guard = producers.startVerification(batch);
   end(producers, 1, 1);
   expect(errorOf(producers, data(epoch), guard)).toBe(error);
 });
@@ -65,7 +65,7 @@ test('verifications that the coordinator rejects do not affect a producer, whate
   const unconfirmed = array(record({ producerEpoch: nat(9), supportsEpochBump: boolean() }));
   const isUnaffected = property(boolean(), unconfirmed, unconfirmed, (supportsEpochBump, before, during) => {
     const producers = new Producers();
-    const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump, wallNow: 1 };
+    const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump };
     for (const other of before) producers.startVerification({ ...batch, ...other });
     const guard = producers.startVerification(batch);
     for (const other of during) producers.startVerification({ ...batch, ...other });
@@ -85,8 +85,8 @@ test('a delayed retry from an ended transaction does not block the next transact
   const producers = new Producers();
   producers.onBatch(data(0, 0), 0);
   end(producers, 0, 1);
-  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
-  // This request timed out long ago. Its batch is never appended, so its verification state remains.
+  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false };
+  // The client has abandoned this request, which still waits for the coordinator.
   producers.startVerification({ ...batch, baseSequence: 0 });
   const guard = producers.startVerification({ ...batch, baseSequence: 1 });
   expect(errorOf(producers, data(0, 2), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -95,7 +95,7 @@ test('a delayed retry from an ended transaction does not block the next transact
 
 test("an unknown producer's batch is rejected while a lower sequence is being verified", () => {
   const producers = new Producers();
-  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
+  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false };
   producers.startVerification({ ...batch, baseSequence: 3 });
   const guard = producers.startVerification({ ...batch, baseSequence: 4 });
   expect(errorOf(producers, data(0, 4), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
@@ -129,7 +129,7 @@ test('a marker from a fenced coordinator is rejected', () => {
 
 test('a delayed batch cannot start a transaction after its producer has expired (KAFKA-18202)', () => {
   const producers = new Producers();
-  const batch = { producerId, producerEpoch: 3, baseSequence: 5, supportsEpochBump: true, wallNow: 1 };
+  const batch = { producerId, producerEpoch: 3, baseSequence: 5, supportsEpochBump: true };
   const guard = producers.startVerification(batch);
   expect(errorOf(producers, data(3, 5), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
 });
@@ -146,32 +146,17 @@ test('a producer expires when it is idle, not when its record timestamps are old
   expect(producers.size).toBe(0);
 });
 
-test('a verification in flight outlasts a short producer.id.expiration.ms', () => {
+test('a verification lasts until its last request ends, whatever other requests and the expiration do', () => {
   const producers = new Producers();
-  const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: true, wallNow: 0 };
-  const guard = producers.startVerification(batch);
-  producers.expire(expiryClockAt(30_000), 3000);
-  expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.NONE);
+  const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: false };
+  const start = (id = producerId): VerificationGuard => must(producers.startVerification({ ...batch, producerId: id }));
+  const ofEndedTransaction = start();
+  end(producers, 0, 0);
+  const guard = start();
+  const others = Array.from({ length: 20_000 }, (_, id) => start(id));
   producers.expire(expiryClockAt(86_400_000), 3000);
-  expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
-});
-
-test('only the most recently used pending verifications are kept', () => {
-  const producers = new Producers();
-  const start = (id: number): VerificationGuard | undefined =>
-    producers.startVerification({
-      producerId: id,
-      producerEpoch: 0,
-      baseSequence: 0,
-      supportsEpochBump: true,
-      wallNow: 0,
-    });
-  const honest = start(producerId);
-  const invented = start(100);
-  for (let id = 101; id < 20_000; id++) {
-    start(id);
-    if (id % 1000 === 0) start(producerId);
-  }
-  expect(start(100)).not.toBe(invented);
-  expect(errorOf(producers, data(0), honest)).toBe(ErrorCode.NONE);
+  for (const other of [ofEndedTransaction, ...others]) other.release();
+  expect([errorOf(producers, data(0), guard), producers.verifying]).toEqual([ErrorCode.NONE, 1]);
+  guard.release();
+  expect([errorOf(producers, data(0), guard), producers.verifying]).toEqual([ErrorCode.INVALID_TXN_STATE, 0]);
 });

@@ -100,6 +100,11 @@ export class Producers {
     return this.#entries.size;
   }
 
+  /** The number of producer IDs that have a verification in flight. */
+  get verifying(): number {
+    return this.#verifications.size;
+  }
+
   entries(): Iterable<ProducerEntry> {
     return this.#entries.values();
   }
@@ -184,10 +189,8 @@ export class Producers {
     const before = this.#entries.get(header.producerId);
     const after = withBatch(before, header, firstOffset);
     this.#put(after, before, firstOffset + header.lastOffsetDelta);
-    if (after.currentTxnFirstOffset === firstOffset && (before?.currentTxnFirstOffset ?? -1) < 0) {
+    if (after.currentTxnFirstOffset === firstOffset && (before?.currentTxnFirstOffset ?? -1) < 0)
       this.#open.push({ producerId: header.producerId, firstOffset });
-      this.#verifications.onOpened(header);
-    }
   }
 
   /** Updates the state for a transaction marker. Returns the transaction that it ended, if one was open. */
@@ -280,7 +283,6 @@ export class Producers {
       if (before.has(entry)) this.#entries.delete(entry.producerId);
       else this.#expiryCandidates.add(entry);
     }
-    this.#verifications.expire(clock, expirationMs);
   }
 
   /**
