@@ -1,6 +1,14 @@
 import { TransactionVerifier } from '@tidelog/coordinator';
 import { must, runSteps, transactionTopic } from '@tidelog/base';
-import { EndTxn, ErrorCode, errorName, InitProducerId, Produce, readBatchHeader } from '@tidelog/protocol';
+import {
+  AddPartitionsToTxn,
+  EndTxn,
+  ErrorCode,
+  errorName,
+  InitProducerId,
+  Produce,
+  readBatchHeader,
+} from '@tidelog/protocol';
 import { allowAll } from '@tidelog/security';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../testing/client.ts';
@@ -33,7 +41,6 @@ async function startProducer() {
 test('from Produce v12, the leader adds each partition to the transaction, so that it gets a marker', async () => {
   const { virtual, replicas, producer, produce } = await startProducer();
   expect(await produce(12, [{}, {}])).toEqual(['NONE', 'NONE']);
-  expect(replicas.map(({ log }) => log?.producers.verifying)).toEqual([0, 0]);
   await virtual.request(EndTxn, { ...producer, committed: true });
   expect(replicas.map(({ lastStableOffset }) => lastStableOffset)).toEqual([2, 2]);
 });
@@ -48,7 +55,22 @@ test.each([
   const { replicas, produce } = await startProducer();
   expect(await produce(version, headers)).toEqual(headers.map(() => error));
   expect(replicas.map(({ logEndOffset }) => logEndOffset)).toEqual([0, 0]);
-  expect(replicas.map(({ log }) => log?.producers.verifying)).toEqual([0, 0]);
+});
+
+test("an older client's second batch does not overtake a first one that it must split", async () => {
+  const { virtual, producer } = await startProducer();
+  const { transactionalId, producerId, producerEpoch } = producer;
+  const topics = [{ name: 'a', partitions: [0] }];
+  await virtual.request(AddPartitionsToTxn, { transactions: [{ ...producer, verifyOnly: false, topics }] });
+  const produce = async (baseSequence: number, values: string[]): Promise<string> => {
+    const records = batchOf(values, { producerId, producerEpoch, baseSequence, isTransactional: true });
+    const topicData = [{ name: 'a', partitionData: [{ index: 0, records }] }];
+    const { responses } = await virtual.request(Produce, { transactionalId, acks: -1, timeoutMs: 1000, topicData }, 11);
+    return errorName(must(responses[0]?.partitionResponses[0]).errorCode);
+  };
+  expect(await produce(0, ['x'.repeat(600_000), 'x'.repeat(600_000)])).toBe('MESSAGE_TOO_LARGE');
+  expect(await produce(2, ['c'])).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
+  expect([await produce(0, ['a']), await produce(1, ['b']), await produce(2, ['c'])]).toEqual(['NONE', 'NONE', 'NONE']);
 });
 
 test('a transactional batch is rejected if the broker became leader after skipping its verification', async () => {
@@ -64,7 +86,6 @@ test('a transactional batch is rejected if the broker became leader after skippi
     produced: [{ name: 't', topicId: '', batches: [{ index: 0, records, header: readBatchHeader(records) }] }],
     apiVersion: 12,
     nameOf: () => 't',
-    onStarted: (guard) => guard.release(),
     replicaOf: () => (isHere ? cluster.broker(1).replicas.get('t', 0) : undefined),
   });
   const admission = runSteps(steps);

@@ -29,8 +29,6 @@ export interface AdmissionRequest {
   readonly apiVersion: number;
   readonly nameOf: (topic: ProducedTopic) => string | undefined;
   readonly replicaOf: (topic: string, partition: number) => Replica | undefined;
-  /** Receives each guard, which the caller must release. */
-  readonly onStarted: (guard: VerificationGuard) => void;
   /** Registers a callback that ends the wait for the coordinator and frees the batches. */
   readonly onCancel?: (cancel: () => void) => void;
 }
@@ -68,7 +66,6 @@ export function* admitTransaction(request: AdmissionRequest): Steps<ProduceAdmis
       const batch = { producerId, producerEpoch, baseSequence, supportsEpochBump: !verifyOnly };
       const guard = replica.log?.startVerification(batch);
       if (guard === undefined) continue;
-      request.onStarted(guard);
       guards.set(records, guard);
       partitions.push(index);
       producer = { producerId, producerEpoch };

@@ -66,7 +66,6 @@ export function* verifyTransaction(
       return error === ErrorCode.NONE ? name : undefined;
     },
     replicaOf: (topic, partition) => deps.replicas.get(topic, partition),
-    onStarted: (guard) => state.guards.push(guard),
     onCancel: (cancel) => context.onClose(cancel),
   });
   if (admission !== undefined) yield admission.done;

@@ -2,7 +2,7 @@
 import type { Settings } from '@tidelog/config';
 import type { TransactionVerifier } from '@tidelog/coordinator';
 import type { Chunks, PeakUsage, Uuid, World } from '@tidelog/base';
-import type { LogStore, Semaphore, VerificationGuard } from '@tidelog/log';
+import type { LogStore, Semaphore } from '@tidelog/log';
 import type { RequestContext } from '@tidelog/net';
 import { readBatchHeader, type BatchHeader, type ErrorCode, type Produce, type RequestOf } from '@tidelog/protocol';
 import type { Authorizer, ClientQuotas } from '@tidelog/security';
@@ -42,8 +42,6 @@ export interface ProduceState {
   readonly bytes: number;
   /** The partitions that wait for acks. */
   readonly pending: PendingProduce;
-  /** The verifications that the request has started, and must release after its appends. */
-  readonly guards: VerificationGuard[];
 }
 
 export interface ProducedTopic {
@@ -83,5 +81,5 @@ export function produceStateOf(deps: ProduceDeps, request: ProduceRequest, conte
       return { index, records, header: records === null ? undefined : readBatchHeader(records, 0) };
     }),
   }));
-  return { request, context, produced, bytes, pending: new PendingProduce(deps.replicas.deadlines), guards: [] };
+  return { request, context, produced, bytes, pending: new PendingProduce(deps.replicas.deadlines) };
 }

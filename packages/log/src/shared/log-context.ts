@@ -1,5 +1,6 @@
 /** The resources and settings that all logs of a store share. */
 import type { Logger, StateLimit, World } from '@tidelog/base';
+import type { VerificationLimit } from '../core/producers/pending-verifications.ts';
 import type { ProducerBudget } from '../core/producers/producer-budget.ts';
 import type { ProducerLimit } from '../core/producers/producer-limit.ts';
 import type { ReadAhead } from '../memory/read-ahead.ts';
@@ -43,6 +44,7 @@ export interface LogContext {
   readonly limits: LogLimits;
   readonly producerRules: ProducerRules;
   readonly producerBudget: ProducerBudget;
+  readonly verificationLimit: VerificationLimit;
   /** Enforces max.log.segments. */
   readonly segmentLimit: StateLimit;
   /** The bytes that all logs have accepted but not yet written. */

@@ -1,6 +1,7 @@
 /** Creates the caches, budgets and limits that all logs of a store share. */
 import { monitoredLimit, noMetrics, Scheduler, type StateLimit, type Steps } from '@tidelog/base';
 import { defaultSettings } from '@tidelog/config';
+import { VerificationLimit } from '../core/producers/pending-verifications.ts';
 import { ProducerBudget } from '../core/producers/producer-budget.ts';
 import { ReadAhead } from '../memory/read-ahead.ts';
 import { ReadBufferPool } from '../memory/read-buffer-pool.ts';
@@ -55,6 +56,7 @@ export function createContext(
       clock: () => aging.read(),
       runInBackground: (steps) => void runSteps(Scheduler.of(world), steps),
     }),
+    verificationLimit: new VerificationLimit(),
     producerRules: {
       producerIdExpirationMs: config.producerIdExpirationMs ?? defaultSettings['producer.id.expiration.ms'],
       transactionVerification:

@@ -1,7 +1,6 @@
 /**
  * Tests that a zombie group member cannot commit transactional offsets even if its producer is not fenced (KIP-447).
  */
-import { must } from '@tidelog/base';
 import { newPartition } from '@tidelog/metadata';
 import {
   AddOffsetsToTxn,
@@ -151,14 +150,12 @@ test('a commit with the ID of a deleted topic does not apply to the recreated to
   expect(await commit(noMember, { name, offset: 5, apiVersion: 6 })).toBe('UNKNOWN_TOPIC_ID');
 });
 
-test.each([4, 5])('a v%i commit with a forged epoch leaves no state, and blocks no producer', async (apiVersion) => {
-  const commitAs = async (producerEpoch: number): Promise<unknown[]> => {
+test.each([4, 5])('a v%i commit with a forged epoch does not block the producer', async (apiVersion) => {
+  const commitAs = async (producerEpoch: number): Promise<number | undefined> => {
     const topics = [{ name: 'kept', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] }];
     const request = { ...producer, producerEpoch, groupId, topics };
-    const response = await standalone.request(TxnOffsetCommit, request, { apiVersion });
-    const { verifying } = must(standalone.broker.replicas.get('__consumer_offsets', 0)?.log).producers;
-    return [errorName(must(response.topics[0]?.partitions[0]).errorCode), verifying];
+    return (await standalone.request(TxnOffsetCommit, request, { apiVersion })).topics[0]?.partitions[0]?.errorCode;
   };
-  expect(await commitAs(32_000)).toEqual(['INVALID_PRODUCER_EPOCH', 0]);
-  expect(await commitAs(producer.producerEpoch)).toEqual(['NONE', 0]);
+  expect(await commitAs(32_000)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH);
+  expect(await commitAs(producer.producerEpoch)).toBe(ErrorCode.NONE);
 });

@@ -1,10 +1,12 @@
 /**
- * The verifications (KIP-890) of the requests in flight. A verification starts before the coordinator has checked the
- * request, whose producer ID and epoch may be stale or forged. It therefore ends with its last request, and affects
- * only requests with the same producer ID, epoch and transaction protocol.
+ * The verifications (KIP-890) of transactions that have no batch in the log yet. A verification starts before the
+ * coordinator has checked the request, whose producer epoch may be stale or forged, so each epoch has its own. It
+ * outlasts a failed request, which keeps the producer's next batch from overtaking the rejected one.
  */
-import { getOrCreate } from '@tidelog/base';
+import { getOrCreate, must, type Millis } from '@tidelog/base';
 import type { BatchHeader } from '@tidelog/protocol';
+import type { ExpiryClock } from '../expiry-clock.ts';
+import { LruList, type LruNode } from '../lru-list.ts';
 import type { VerificationGuard } from '../outcomes.ts';
 
 type Producer = Pick<BatchHeader, 'producerId' | 'producerEpoch'>;
@@ -12,14 +14,53 @@ type Producer = Pick<BatchHeader, 'producerId' | 'producerEpoch'>;
 export interface VerificationStart extends Producer {
   readonly baseSequence: number;
   readonly supportsEpochBump: boolean;
+  readonly wallNow: number;
 }
 
-export interface Verification extends VerificationGuard {
-  readonly producerEpoch: number;
+/** The object itself is the guard that the append must present. */
+export interface Verification extends Producer, VerificationGuard, LruNode<Verification> {
   readonly supportsEpochBump: boolean;
+  readonly startedAt: number;
+  readonly owner: PendingVerifications;
+  readonly limit: VerificationLimit;
   lowestSequence: number;
-  /** The number of `start` calls that have not been released. */
-  requests: number;
+  isEvicted: boolean;
+}
+
+/** They take about 20 MiB of heap. */
+export const maxVerifications = 50_000;
+/**
+ * The minimum age at which a verification expires. A short producer.id.expiration.ms must not remove one while its
+ * request is in flight, because the producer would get the fatal error INVALID_TXN_STATE.
+ */
+const minAgeMs: Millis = 86_400_000;
+
+/**
+ * Limits the verifications of all logs on a broker by evicting the least recently used. Clients can send any producer
+ * ID, and no batch ends a verification that the coordinator has rejected.
+ */
+export class VerificationLimit {
+  readonly #list = new LruList<Verification>();
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  onStarted(verification: Verification, { isNew }: { readonly isNew: boolean }): void {
+    this.#list.touch(verification);
+    if (isNew) this.#size++;
+    for (const oldest of this.#list) {
+      if (this.#size <= maxVerifications) return;
+      oldest.isEvicted = true;
+      oldest.owner.delete(oldest);
+    }
+  }
+
+  onDeleted(verification: Verification): void {
+    this.#list.remove(verification);
+    this.#size--;
+  }
 }
 
 export class PendingVerifications {
@@ -31,19 +72,25 @@ export class PendingVerifications {
     return this.#byProducerId.size;
   }
 
-  start({ producerId, producerEpoch, baseSequence, supportsEpochBump }: VerificationStart): VerificationGuard {
+  start(batch: VerificationStart, limit: VerificationLimit): VerificationGuard {
+    const { producerId, producerEpoch, baseSequence, supportsEpochBump, wallNow } = batch;
     const ofProducer = getOrCreate(this.#byProducerId, producerId, () => new Map<number, Verification>());
-    const verification: Verification = getOrCreate(ofProducer, keyOf(producerEpoch, supportsEpochBump), () => ({
+    const key = keyOf(producerEpoch, supportsEpochBump);
+    const isNew = !ofProducer.has(key);
+    const verification = getOrCreate(ofProducer, key, () => ({
+      producerId,
       producerEpoch,
       supportsEpochBump,
+      startedAt: wallNow,
+      owner: this,
+      limit,
       lowestSequence: baseSequence,
-      requests: 0,
-      release: () => {
-        if (--verification.requests === 0) this.#delete(producerId, verification);
-      },
+      isEvicted: false,
+      older: undefined,
+      newer: undefined,
     }));
     verification.lowestSequence = Math.min(verification.lowestSequence, baseSequence);
-    verification.requests++;
+    limit.onStarted(verification, { isNew });
     return verification;
   }
 
@@ -58,32 +105,46 @@ export class PendingVerifications {
     return this.#get(producer, true) !== undefined;
   }
 
+  /** Called for the first batch of a transaction. */
+  onOpened({ producerId, producerEpoch }: Producer): void {
+    this.#deleteWhere(producerId, (one) => one.producerEpoch <= producerEpoch);
+  }
+
   /**
    * Ends the verification of the marker's transaction, but keeps that of any later one. If every transaction bumps the
    * producer epoch, the marker already has the epoch of the next transaction. A retried marker may be even older.
    */
   onMarker({ producerId, producerEpoch }: Producer): void {
-    for (const one of this.#byProducerId.get(producerId)?.values() ?? []) {
-      const isLater = one.supportsEpochBump ? one.producerEpoch >= producerEpoch : one.producerEpoch > producerEpoch;
-      if (!isLater) this.#delete(producerId, one);
-    }
+    this.#deleteWhere(producerId, (one) => {
+      return one.producerEpoch < producerEpoch || (one.producerEpoch === producerEpoch && !one.supportsEpochBump);
+    });
+  }
+
+  expire(clock: ExpiryClock, expirationMs: Millis): void {
+    const hasExpired = (one: Verification): boolean => clock.ageOf(one.startedAt) >= Math.max(expirationMs, minAgeMs);
+    for (const producerId of this.#byProducerId.keys()) this.#deleteWhere(producerId, hasExpired);
   }
 
   clear(): void {
-    this.#byProducerId.clear();
+    for (const producerId of this.#byProducerId.keys()) this.#deleteWhere(producerId, () => true);
+  }
+
+  /** The verification must be pending. */
+  delete(verification: Verification): void {
+    const { producerId, producerEpoch, supportsEpochBump, limit } = verification;
+    const ofProducer = must(this.#byProducerId.get(producerId));
+    ofProducer.delete(keyOf(producerEpoch, supportsEpochBump));
+    if (ofProducer.size === 0) this.#byProducerId.delete(producerId);
+    limit.onDeleted(verification);
   }
 
   #get({ producerId, producerEpoch }: Producer, supportsEpochBump: boolean): Verification | undefined {
     return this.#byProducerId.get(producerId)?.get(keyOf(producerEpoch, supportsEpochBump));
   }
 
-  #delete(producerId: number, verification: Verification): void {
-    const ofProducer = this.#byProducerId.get(producerId);
-    const key = keyOf(verification.producerEpoch, verification.supportsEpochBump);
-    // After a marker, a later request can have started another verification with this key.
-    if (ofProducer?.get(key) !== verification) return;
-    ofProducer.delete(key);
-    if (ofProducer.size === 0) this.#byProducerId.delete(producerId);
+  #deleteWhere(producerId: number, hasEnded: (verification: Verification) => boolean): void {
+    for (const verification of this.#byProducerId.get(producerId)?.values() ?? [])
+      if (hasEnded(verification)) this.delete(verification);
   }
 }
 

@@ -11,6 +11,7 @@ import {
 import { describe, expect, test } from 'vitest';
 import { expiryClockAt } from '../expiry-clock.ts';
 import type { VerificationGuard } from '../outcomes.ts';
+import { VerificationLimit } from './pending-verifications.ts';
 import { Producers, type EndedTransaction, type ProducerChecks } from './producers.ts';
 
 interface Batch extends Partial<ProducerChecks> {
@@ -35,6 +36,7 @@ const headerOf = (bytes: Buffer): BatchHeader => must(readBatchHeader(Chunks.of(
 
 /** Assigns offsets and calls `Producers` in the same order as the log. */
 class Partition {
+  readonly #verificationLimit = new VerificationLimit();
   readonly producers = new Producers();
   #next = 0;
 
@@ -61,12 +63,16 @@ class Partition {
   }
 
   verify(baseSequence: number, producerEpoch = 3): VerificationGuard | undefined {
-    return this.producers.startVerification({
-      producerId: 1,
-      producerEpoch,
-      baseSequence,
-      supportsEpochBump: false,
-    });
+    return this.producers.startVerification(
+      {
+        producerId: 1,
+        producerEpoch,
+        baseSequence,
+        supportsEpochBump: false,
+        wallNow: 0,
+      },
+      this.#verificationLimit,
+    );
   }
 
   truncateTo(offset: number): void {

@@ -4,9 +4,11 @@ import { array, assert as holds, boolean, nat, property, record } from 'fast-che
 import { expect, test } from 'vitest';
 import { expiryClockAt } from '../expiry-clock.ts';
 import type { VerificationGuard } from '../outcomes.ts';
+import { maxVerifications, PendingVerifications, VerificationLimit } from './pending-verifications.ts';
 import { Producers } from './producers.ts';
 
 const producerId = 7;
+const limit = new VerificationLimit();
 const headerOf = (bytes: Buffer): BatchHeader => must(readBatchHeader(Chunks.of(bytes)), 'expected a complete batch');
 
 function data(producerEpoch: number, baseSequence = 0, isTransactional = true): BatchHeader {
@@ -55,8 +57,8 @@ test.each([
 ])('when a marker follows a verification, $name', ({ epoch, bumps, error }) => {
   const producers = new Producers();
   producers.onBatch(data(0), 0);
-  const batch = { producerId, producerEpoch: epoch, baseSequence: 0, supportsEpochBump: bumps };
-  const guard = producers.startVerification(batch);
+  const batch = { producerId, producerEpoch: epoch, baseSequence: 0, supportsEpochBump: bumps, wallNow: 1 };
+  const guard = producers.startVerification(batch, limit);
   end(producers, 1, 1);
   expect(errorOf(producers, data(epoch), guard)).toBe(error);
 });
@@ -65,10 +67,10 @@ test('verifications that the coordinator rejects do not affect a producer, whate
   const unconfirmed = array(record({ producerEpoch: nat(9), supportsEpochBump: boolean() }));
   const isUnaffected = property(boolean(), unconfirmed, unconfirmed, (supportsEpochBump, before, during) => {
     const producers = new Producers();
-    const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump };
-    for (const other of before) producers.startVerification({ ...batch, ...other });
-    const guard = producers.startVerification(batch);
-    for (const other of during) producers.startVerification({ ...batch, ...other });
+    const batch = { producerId, producerEpoch: 6, baseSequence: 0, supportsEpochBump, wallNow: 1 };
+    for (const other of before) producers.startVerification({ ...batch, ...other }, limit);
+    const guard = producers.startVerification(batch, limit);
+    for (const other of during) producers.startVerification({ ...batch, ...other }, limit);
     // The marker of the previous transaction arrives during the verification.
     end(producers, supportsEpochBump ? 6 : 5, 0);
     expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.NONE);
@@ -85,19 +87,19 @@ test('a delayed retry from an ended transaction does not block the next transact
   const producers = new Producers();
   producers.onBatch(data(0, 0), 0);
   end(producers, 0, 1);
-  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false };
-  // The client has abandoned this request, which still waits for the coordinator.
-  producers.startVerification({ ...batch, baseSequence: 0 });
-  const guard = producers.startVerification({ ...batch, baseSequence: 1 });
+  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
+  // This request timed out long ago. Its batch is never appended, so its verification state remains.
+  producers.startVerification({ ...batch, baseSequence: 0 }, limit);
+  const guard = producers.startVerification({ ...batch, baseSequence: 1 }, limit);
   expect(errorOf(producers, data(0, 2), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   expect(errorOf(producers, data(0, 1), guard)).toBe(ErrorCode.NONE);
 });
 
 test("an unknown producer's batch is rejected while a lower sequence is being verified", () => {
   const producers = new Producers();
-  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false };
-  producers.startVerification({ ...batch, baseSequence: 3 });
-  const guard = producers.startVerification({ ...batch, baseSequence: 4 });
+  const batch = { producerId, producerEpoch: 0, supportsEpochBump: false, wallNow: 1 };
+  producers.startVerification({ ...batch, baseSequence: 3 }, limit);
+  const guard = producers.startVerification({ ...batch, baseSequence: 4 }, limit);
   expect(errorOf(producers, data(0, 4), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
   expect(errorOf(producers, data(0, 3), guard)).toBe(ErrorCode.NONE);
 });
@@ -129,8 +131,8 @@ test('a marker from a fenced coordinator is rejected', () => {
 
 test('a delayed batch cannot start a transaction after its producer has expired (KAFKA-18202)', () => {
   const producers = new Producers();
-  const batch = { producerId, producerEpoch: 3, baseSequence: 5, supportsEpochBump: true };
-  const guard = producers.startVerification(batch);
+  const batch = { producerId, producerEpoch: 3, baseSequence: 5, supportsEpochBump: true, wallNow: 1 };
+  const guard = producers.startVerification(batch, limit);
   expect(errorOf(producers, data(3, 5), guard)).toBe(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
 });
 
@@ -146,17 +148,33 @@ test('a producer expires when it is idle, not when its record timestamps are old
   expect(producers.size).toBe(0);
 });
 
-test('a verification lasts until its last request ends, whatever other requests and the expiration do', () => {
+test('a verification in flight outlasts a short producer.id.expiration.ms', () => {
   const producers = new Producers();
-  const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: false };
-  const start = (id = producerId): VerificationGuard => must(producers.startVerification({ ...batch, producerId: id }));
-  const ofEndedTransaction = start();
-  end(producers, 0, 0);
-  const guard = start();
-  const others = Array.from({ length: 20_000 }, (_, id) => start(id));
+  const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: true, wallNow: 0 };
+  const guard = producers.startVerification(batch, limit);
+  producers.expire(expiryClockAt(30_000), 3000);
+  expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.NONE);
   producers.expire(expiryClockAt(86_400_000), 3000);
-  for (const other of [ofEndedTransaction, ...others]) other.release();
-  expect([errorOf(producers, data(0), guard), producers.verifying]).toEqual([ErrorCode.NONE, 1]);
-  guard.release();
-  expect([errorOf(producers, data(0), guard), producers.verifying]).toEqual([ErrorCode.INVALID_TXN_STATE, 0]);
+  expect(errorOf(producers, data(0), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
+});
+
+test('all logs together keep only the most recently used verifications, and an evicted one can be retried', () => {
+  const shared = new VerificationLimit();
+  const batch = { producerId, producerEpoch: 0, baseSequence: 0, supportsEpochBump: true, wallNow: 0 };
+  const busy = new Producers();
+  const idle = new Producers();
+  const [kept, evicted] = [busy, idle].map((producers) => producers.startVerification(batch, shared));
+  const flooded = Array.from({ length: 100 }, () => new PendingVerifications());
+  for (let id = 0; id < 1000; id++) {
+    for (const log of flooded) log.start({ ...batch, producerId: id }, shared);
+    busy.startVerification(batch, shared);
+  }
+  expect(flooded.reduce((sum, { size }) => sum + size, 0)).toBe(maxVerifications - 1);
+  expect(errorOf(busy, data(0), kept)).toBe(ErrorCode.NONE);
+  expect(errorOf(idle, data(0), evicted)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+  expect(errorOf(idle, data(0), idle.startVerification(batch, shared))).toBe(ErrorCode.NONE);
+  for (const log of flooded) log.clear();
+  busy.onBatch(data(0), 0);
+  end(idle, 1, 0);
+  expect(shared.size).toBe(0);
 });

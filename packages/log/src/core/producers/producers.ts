@@ -19,7 +19,7 @@ import {
 } from './compacted-sequences.ts';
 import type { ExpiryClock } from '../expiry-clock.ts';
 import type { AppendOrigin, ProducerState, VerificationGuard } from '../outcomes.ts';
-import { PendingVerifications, type VerificationStart } from './pending-verifications.ts';
+import { PendingVerifications, type VerificationLimit, type VerificationStart } from './pending-verifications.ts';
 import { checkDataBatch, checkEpoch, checkMarker, type Rejection } from './producer-checks.ts';
 import { ProducerHistory } from './producer-history.ts';
 import {
@@ -100,11 +100,6 @@ export class Producers {
     return this.#entries.size;
   }
 
-  /** The number of producer IDs that have a verification in flight. */
-  get verifying(): number {
-    return this.#verifications.size;
-  }
-
   entries(): Iterable<ProducerEntry> {
     return this.#entries.values();
   }
@@ -152,6 +147,9 @@ export class Producers {
     const verification = this.#verifications.find(header, checks.verificationGuard);
     const needsVerification = checks.verificationRequired && header.isTransactional;
     if (needsVerification && verification === undefined && !this.#hasOpenTransaction(header)) {
+      // Every producer retries this error.
+      if (checks.verificationGuard?.isEvicted === true)
+        return { error: ErrorCode.NOT_ENOUGH_REPLICAS, detail: 'the broker is verifying too many transactions' };
       const detail =
         `producer ${header.producerId} epoch ${header.producerEpoch}: the coordinator has not confirmed that ` +
         'this partition is in the transaction';
@@ -189,8 +187,10 @@ export class Producers {
     const before = this.#entries.get(header.producerId);
     const after = withBatch(before, header, firstOffset);
     this.#put(after, before, firstOffset + header.lastOffsetDelta);
-    if (after.currentTxnFirstOffset === firstOffset && (before?.currentTxnFirstOffset ?? -1) < 0)
+    if (after.currentTxnFirstOffset === firstOffset && (before?.currentTxnFirstOffset ?? -1) < 0) {
       this.#open.push({ producerId: header.producerId, firstOffset });
+      this.#verifications.onOpened(header);
+    }
   }
 
   /** Updates the state for a transaction marker. Returns the transaction that it ended, if one was open. */
@@ -283,6 +283,7 @@ export class Producers {
       if (before.has(entry)) this.#entries.delete(entry.producerId);
       else this.#expiryCandidates.add(entry);
     }
+    this.#verifications.expire(clock, expirationMs);
   }
 
   /**
@@ -343,8 +344,8 @@ export class Producers {
    * Returns a verification guard for the first batch of a transaction (KIP-890), or undefined if the transaction is
    * already open in this partition.
    */
-  startVerification(batch: VerificationStart): VerificationGuard | undefined {
-    return this.#hasOpenTransaction(batch) ? undefined : this.#verifications.start(batch);
+  startVerification(batch: VerificationStart, limit: VerificationLimit): VerificationGuard | undefined {
+    return this.#hasOpenTransaction(batch) ? undefined : this.#verifications.start(batch, limit);
   }
 
   describe(): ProducerState[] {
