@@ -16,6 +16,8 @@ export class ReplacedRuns {
   readonly #cluster: SimCluster;
   /** By job ID. */
   readonly #runs = new Map<string, Run>();
+  /** The highest `nextToken` that each worker has sent. */
+  readonly #nextTokens = new Map<string, number>();
 
   constructor(cluster: SimCluster) {
     this.#cluster = cluster;
@@ -23,6 +25,7 @@ export class ReplacedRuns {
 
   /** A run has ended once its worker reports an outcome, or omits the job. */
   onSent({ workerId, nextToken, held, outcomes }: RequestOf<typeof FetchJobs>): void {
+    this.#nextTokens.set(workerId, Math.max(nextToken, this.#nextTokens.get(workerId) ?? 0));
     for (const [id, run] of this.#runs) {
       if (run.workerId !== workerId || run.token >= nextToken) continue;
       if (!held.includes(run.token) || outcomes.some(({ token }) => token === run.token)) this.#runs.delete(id);
@@ -43,7 +46,8 @@ export class ReplacedRuns {
       const id = ids[index] ?? '';
       if (!id.startsWith(replacedPrefix)) continue;
       if ((this.#runs.get(id)?.lockedUntil ?? now) > now) this.#cluster.fail(new Violation('runs overlap', id));
-      this.#runs.set(id, { workerId, token, lockedUntil });
+      // If this request had timed out, the worker's next one has already released the job.
+      if (token >= (this.#nextTokens.get(workerId) ?? 0)) this.#runs.set(id, { workerId, token, lockedUntil });
     }
   }
 }
