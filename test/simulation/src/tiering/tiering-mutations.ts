@@ -5,6 +5,7 @@ import { ReliableBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote'
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { Fault } from '../faults/fault.ts';
 import { onceSeen, wrap, type Mutation } from '../mutations/mutating.ts';
+import { SimClock } from '../world/sim-timers.ts';
 
 type LogTier = PartitionLog['tier'];
 
@@ -141,6 +142,18 @@ export const tieringMutations: readonly Mutation[] = [
       wrap(ReliableBucket.prototype, 'put', (original) => {
         return async function put(this: ReliableBucket, key, body) {
           if (!key.startsWith(tailsPrefix())) await original.call(this, key, body);
+        };
+      }),
+  },
+  {
+    name: 'a checkpoint has a time that is a second after its records',
+    breaks: ['restore lost records'],
+    ...tieredRun({ restore: true, segmentMs: 604_800_000 }),
+    apply: () =>
+      wrap(SimClock.prototype, 'wall', (original) => {
+        return function wall(this: SimClock) {
+          const caller = new Error('caller').stack?.split('\n')[2];
+          return original.call(this) + (caller?.includes('#runRound ') === true ? 1000 : 0);
         };
       }),
   },

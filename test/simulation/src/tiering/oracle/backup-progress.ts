@@ -5,7 +5,7 @@
  * A checkpoint's time is a reading of one controller's wall clock, which may be wrong and may jump. This class converts
  * it to virtual time.
  */
-import type { Millis } from '@tidelog/base';
+import { getOrCreate, type Millis } from '@tidelog/base';
 import { parseKey } from '@tidelog/remote';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import { partitionKey } from '../../oracle/partition-key.ts';
@@ -28,7 +28,7 @@ export interface Sample {
 export class BackupProgress {
   readonly #cluster: SimCluster;
   readonly #samples: Sample[] = [];
-  /** The node that wrote each checkpoint, by the checkpoint's time. */
+  /** The node that first wrote each checkpoint, by the checkpoint's time. A later controller can finish the write. */
   readonly #writers = new Map<Millis, number>();
   #reported: Sample | undefined;
 
@@ -36,7 +36,7 @@ export class BackupProgress {
     this.#cluster = cluster;
     cluster.objectStore?.beforeWrite.add(({ node, key, content }) => {
       const parsed = parseKey(key);
-      if (parsed?.kind === 'checkpoint' && content !== undefined) this.#writers.set(parsed.time, node);
+      if (parsed?.kind === 'checkpoint' && content !== undefined) getOrCreate(this.#writers, parsed.time, () => node);
     });
     // Without a sample before the first checkpoint, its time would match a later moment after the clock jumped back.
     // Seed 1402086899 found this case.
