@@ -59,7 +59,7 @@ function changeFiles(
   node: SimNode,
   { change, older }: { readonly change: Change; readonly older: ReadonlyMap<string, Buffer> },
 ): void {
-  const { cluster, random } = context;
+  const { cluster, random, budget } = context;
   const selection = pick(random, selections) ?? /./;
   const share = random.next() < 0.5 ? 1 : random.next();
   for (const { volume, path, content } of derivedFilesOf(node)) {
@@ -69,6 +69,8 @@ function changeFiles(
     const mayBeStale = node.stoppedCleanly || !path.endsWith('offset-checkpoint');
     const changed = change(context, content, mayBeStale ? older.get(path) : undefined);
     if (changed?.equals(content) === true) continue;
+    // Without its recovery points, a broker cannot prove that its logs are complete.
+    if (path.endsWith('recovery-point-offset-checkpoint')) budget.onUnclean(node);
     cluster.deletedRecords.onDestroyed(node.id, volume, path);
     cluster.trace(`${path} on node ${node.id} is ${changed === undefined ? 'deleted' : 'changed'}`);
     volume.withoutFaults(() => (changed ? volume.disk.replaceFile(path, changed) : volume.disk.remove(path)));

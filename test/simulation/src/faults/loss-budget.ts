@@ -137,6 +137,11 @@ export class LossBudget {
     this.#partitions?.onEnd(node);
   }
 
+  /** Records that a stopped node cannot prove a clean shutdown, so that the controller must assume a loss. */
+  onUnclean(node: SimNode): void {
+    this.#partitions?.onUnclean(node);
+  }
+
   #hasBrokerBehindRecovery(): boolean {
     const recovery = this.#quorumRecovery;
     if (recovery === undefined) return false;

@@ -96,8 +96,13 @@ export class PartitionLosses {
     const { id, incarnation, stoppedCleanly } = node;
     if (this.#isRecovered(node)) this.#losses.delete(id);
     const failure = { incarnation, epoch: this.#cluster.views.brokerEpoch(id) };
-    if (!stoppedCleanly) this.#deaths.set(id, failure);
+    if (!stoppedCleanly) this.onUnclean(node);
     if (this.#losses.has(id)) this.#losses.set(id, failure);
+  }
+
+  /** Records that a stopped node cannot prove a clean shutdown. */
+  onUnclean({ id, incarnation }: SimNode): void {
+    this.#deaths.set(id, { incarnation, epoch: this.#cluster.views.brokerEpoch(id) });
   }
 
   /** Returns true if the node has fully recovered from its last data loss. */
