@@ -23,13 +23,11 @@ export class ReplacedRuns {
     this.#cluster = cluster;
   }
 
-  /** A run has ended once its worker reports an outcome, or omits the job. */
-  onSent({ workerId, nextToken, held, outcomes }: RequestOf<typeof FetchJobs>): void {
+  onSent(request: RequestOf<typeof FetchJobs>): void {
+    const { workerId, nextToken } = request;
     this.#nextTokens.set(workerId, Math.max(nextToken, this.#nextTokens.get(workerId) ?? 0));
-    for (const [id, run] of this.#runs) {
-      if (run.workerId !== workerId || run.token >= nextToken) continue;
-      if (!held.includes(run.token) || outcomes.some(({ token }) => token === run.token)) this.#runs.delete(id);
-    }
+    for (const [id, run] of this.#runs)
+      if (run.workerId === workerId && endsRun(request, run.token)) this.#runs.delete(id);
   }
 
   onConfirmed(request: RequestOf<typeof FetchJobs>, response: ResponseOf<typeof FetchJobs>, lockedUntil: Millis): void {
@@ -50,4 +48,9 @@ export class ReplacedRuns {
       if (token >= (this.#nextTokens.get(workerId) ?? 0)) this.#runs.set(id, { workerId, token, lockedUntil });
     }
   }
+}
+
+/** A run has ended once its worker reports an outcome, or omits the job. */
+export function endsRun({ nextToken, held, outcomes }: RequestOf<typeof FetchJobs>, token: number): boolean {
+  return token < nextToken && (!held.includes(token) || outcomes.some((outcome) => outcome.token === token));
 }
