@@ -3,17 +3,18 @@
  * that they stay within max.producer.ids. The other workloads get no exemption: their retries must still be detected.
  */
 import { Chunks, sumOf, type Millis } from '@tidelog/base';
-import { buildBatch, ErrorCode, Produce } from '@tidelog/protocol';
+import { buildBatch, ErrorCode, IncrementalAlterConfigs, Produce } from '@tidelog/protocol';
 import { maxProducerIdsOf } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { Violation } from '../violation.ts';
-import { Admin } from './admin.ts';
+import { Admin, brokerResource } from './admin.ts';
 import { onlyNetworkErrors, type SimClient } from './sim-client.ts';
 
 export const floodTopic = 'flood';
 
 const partitions = 3;
 const intervalMs: Millis = 100;
+const operatorIntervalMs: Millis = 10_000;
 /** Longer than producer.id.eviction.idle.ms. */
 const ageMs: Millis = 900_000;
 /** The flood spares a leader above this usage, because no run lasts until that leader evicts its idle producers. */
@@ -49,11 +50,29 @@ export class ProducerFlood {
     this.#isStopped = true;
   }
 
+  /**
+   * From now on, raises the limit once a broker reaches it, as the broker's warning advises. New producers would
+   * otherwise wait for the eviction of idle ones, which comes after the end of the run.
+   */
+  heal(): void {
+    const client = this.#client;
+    const configs = [{ name: 'max.producer.ids', value: '1000000', configOperation: 0 }];
+    const request = { resources: [{ resourceType: brokerResource, resourceName: '', configs }], validateOnly: false };
+    client.spawn(async () => {
+      do await client.sleep(operatorIntervalMs);
+      while (!this.#cluster.nodes.some(({ id }) => this.#usageOf(id) >= 1));
+      this.#cluster.note('the operator raises max.producer.ids');
+      this.stop();
+      while ((await client.call(IncrementalAlterConfigs, request))?.responses[0]?.errorCode !== ErrorCode.NONE)
+        await client.sleep(operatorIntervalMs);
+    });
+  }
+
   async #flood(partition: number): Promise<void> {
     const client = this.#client;
     while (!this.#isStopped) {
       const isWritten = await this.#write(partition);
-      this.#checkUsage();
+      if (!this.#isStopped) this.#checkUsage();
       await client.sleep((isWritten ? 2 : 10) * intervalMs * client.random.next());
       if (!isWritten) await client.refresh();
     }

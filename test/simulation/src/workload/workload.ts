@@ -86,6 +86,10 @@ export class Workload {
     return new AvailabilityProbe(this.#client(), histories);
   }
 
+  heal(): void {
+    this.#flood?.heal();
+  }
+
   stopProducing(): void {
     for (const producer of this.#producers) producer.stop();
     for (const consumer of this.#consumers) consumer.settle();
