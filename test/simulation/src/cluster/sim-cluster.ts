@@ -221,7 +221,7 @@ export class SimCluster {
     if (line.message === shardFailureMessage) this.#onBrokenShard(line);
     if (line.message === deletionMessage) {
       this.views.poll();
-      const violation = this.views.replacedLogs.check(line.node, line.fields);
+      const violation = this.views.replacedLogs.check(line.node, line.fields, this.exempt);
       if (violation !== undefined) this.fail(violation);
     }
     if (line.message === 'ended a hanging transaction') {

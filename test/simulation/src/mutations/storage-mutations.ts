@@ -2,6 +2,7 @@
  * Injected bugs (mutations) that show up only with compaction, expiry, missing index files or crashes between disk
  * operations.
  */
+import { ReplicaLogs } from '@tidelog/broker';
 import { FetcherCore } from '@tidelog/broker';
 import { GroupCore } from '@tidelog/coordinator';
 import { LogState } from '@tidelog/log';
@@ -144,6 +145,21 @@ const swapNotCompleted: Mutation = {
     ),
 };
 
+const strayDeleted: Mutation = {
+  name: 'a starting broker deletes an unassigned log although it was not replaced',
+  breaks: ['needed log deleted'],
+  despite: ['replacement in an unseen image'],
+  faults: faultsNamed('reassignment', 'long outage', 'clean restart'),
+  settings: (settings) => ({ ...settings, brokers: 4 }),
+  apply: () =>
+    wrap(ReplicaLogs.prototype, 'setStraysAside', (original) => {
+      return function setStraysAside(this: ReplicaLogs, image) {
+        const lostBrokers = [...image.cluster.brokers.keys()];
+        original.call(this, { ...image, balancer: { ...image.balancer, lostBrokers } });
+      };
+    }),
+};
+
 export const storageMutations: readonly Mutation[] = [
   lostTransactionIndex,
   lostTimeIndex,
@@ -151,4 +167,5 @@ export const storageMutations: readonly Mutation[] = [
   offsetsExpireEarly,
   wrongDirectorySynced,
   swapNotCompleted,
+  strayDeleted,
 ];

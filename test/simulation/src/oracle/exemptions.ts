@@ -69,6 +69,8 @@ export const exemptions = [
   'commit by an unknown ISR',
   // A metadata record is on a majority only if the voters that the oracle cannot inspect have synced it.
   'commit by an uninspected voter',
+  // A starting broker deletes a replaced log, and no broker that the oracle can inspect has seen that replacement yet.
+  'replacement in an unseen image',
   // The oracle cannot find the log that acknowledged a record, because the leader or the topic may have changed.
   'acknowledgment by an unknown log',
   // A record lock is not compared with others, because the leader changed during the request.

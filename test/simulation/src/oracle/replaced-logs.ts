@@ -6,6 +6,7 @@ import { getOrCreate, type LogFields } from '@tidelog/base';
 import { LeaderRecoveryState, type MetadataImage } from '@tidelog/metadata';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { Violation } from '../violation.ts';
+import type { Exempt } from './exemptions.ts';
 
 export const deletionMessage = 'deleting the log of a replaced replica';
 
@@ -25,14 +26,18 @@ export class ReplacedLogs {
   readonly #uncleanEpochs = new Map<string, Set<number>>();
   /** The leader epoch of each replica when its process last ended, by partition and node ID. */
   readonly #leftInEpoch = new Map<string, number>();
+  /** The newest leader epoch of each partition in those images. */
+  readonly #seenEpochs = new Map<string, number>();
 
   onImage({ offset, cluster, topics, balancer }: MetadataImage): void {
     for (const [id, lostAt] of this.#lostAt) if (offset > lostAt && cluster.isActive(id)) this.#lostAt.delete(id);
     for (const id of balancer.lostBrokers) this.#lostAt.set(id, Math.max(offset, this.#lostAt.get(id) ?? offset));
     for (const { id: topicId, partitions } of topics) {
       for (const [partition, { leaderEpoch, leaderRecoveryState }] of partitions) {
+        const key = `${topicId}-${partition}`;
+        this.#seenEpochs.set(key, Math.max(leaderEpoch, this.#seenEpochs.get(key) ?? -1));
         if (leaderRecoveryState !== LeaderRecoveryState.RECOVERING) continue;
-        getOrCreate(this.#uncleanEpochs, `${topicId}-${partition}`, () => new Set()).add(leaderEpoch);
+        getOrCreate(this.#uncleanEpochs, key, () => new Set()).add(leaderEpoch);
       }
     }
   }
@@ -44,12 +49,15 @@ export class ReplacedLogs {
   }
 
   /** Returns a violation if the broker had to keep the log. */
-  check(brokerId: number, fields: LogFields): Violation | undefined {
+  check(brokerId: number, fields: LogFields, exempt: Exempt): Violation | undefined {
     const { topicId, partition, replicas, isr, leaderEpoch } = fields as unknown as Deletion;
     const key = `${topicId}-${partition}`;
     const violation = (reason: string): Violation =>
       new Violation('needed log deleted', `broker ${brokerId} deleted its log of ${key}, although ${reason}`);
-    if (!this.#lostAt.has(brokerId)) return violation('it was not replaced');
+    if (!this.#lostAt.has(brokerId)) {
+      if (leaderEpoch <= (this.#seenEpochs.get(key) ?? -1)) return violation('it was not replaced');
+      exempt('replacement in an unseen image');
+    }
     if (isr.length < replicas.length) return violation(`only ${isr.join()} of ${replicas.join()} are in sync`);
     const leftInEpoch = this.#leftInEpoch.get(`${key}:${brokerId}`) ?? leaderEpoch;
     const missed = [...(this.#uncleanEpochs.get(key) ?? [])].find((one) => one > leftInEpoch && one <= leaderEpoch);
