@@ -2,7 +2,7 @@
 import type { Replica } from '@tidelog/broker';
 import { must } from '@tidelog/base';
 import { recordsOf, type BatchSlice } from '@tidelog/protocol';
-import { generationsPrefix, metadataPrefix, type Checkpoint } from '@tidelog/remote';
+import { generationsPrefix, metadataPrefix, parseKey, type Checkpoint } from '@tidelog/remote';
 import { isCompactedTopic } from '../cluster/settings.ts';
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import { batchesIn } from '../oracle/final-check.ts';
@@ -77,7 +77,7 @@ export class TieringChecks {
     const candidates = keys.filter((key) => !key.startsWith(newestImage) && !key.startsWith(generationsPrefix));
     return () => {
       const referenced = new Set(this.#watch.logs.flatMap(referencedKeys));
-      return candidates.filter((key) => objects.has(key) && !referenced.has(key));
+      return candidates.filter((key) => objects.has(key) && !referenced.has(key) && !this.#awaitsUpload(key));
     };
   }
 
@@ -93,6 +93,20 @@ export class TieringChecks {
   /** Compares the batches that are both in the bucket and on a replica's disk. */
   async check(): Promise<void> {
     for (const log of this.#watch.logs) if (!isCompactedTopic(log.topic)) await this.#compare(log);
+  }
+
+  /**
+   * The objects of an abandoned upload become garbage only with their partition's next manifest. A compacted partition
+   * may get none, because a segment that was written under a future date delays its compaction.
+   */
+  #awaitsUpload(key: string): boolean {
+    const object = parseKey(key);
+    if (object?.kind !== 'segment' && object?.kind !== 'page' && object?.kind !== 'manifest') return false;
+    const log = this.#watch.logOf(object);
+    if (log === undefined || object.stamp.offset < log.pointer.manifestOffset) return false;
+    if (!this.#cluster.clocks.hasJumped) return false;
+    this.#cluster.exempt('abandoned upload after a wrong clock');
+    return true;
   }
 
   async #compare({ topic, topicId, partition }: CommittedLog): Promise<void> {

@@ -4,7 +4,7 @@ import { PartitionLog, type SealedSegment } from '@tidelog/log';
 import { ReliableBucket, Manifests, Stamps, tailsPrefix } from '@tidelog/remote';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import type { Fault } from '../faults/fault.ts';
-import { onceSeen, wrap, type Mutation } from '../mutations/mutating.ts';
+import { faultsNamed, onceSeen, wrap, type Mutation } from '../mutations/mutating.ts';
 import { SimClock } from '../world/sim-timers.ts';
 
 type LogTier = PartitionLog['tier'];
@@ -91,7 +91,9 @@ export const tieringMutations: readonly Mutation[] = [
   {
     name: 'the garbage collector never deletes a manifest',
     breaks: ['garbage not collected'],
+    despite: ['abandoned upload after a wrong clock'],
     ...tieredRun(),
+    faults: faultsNamed('clock jump'),
     apply: () =>
       wrap(ReliableBucket.prototype, 'delete', (original) => {
         return async function remove(this: ReliableBucket, key) {
