@@ -48,12 +48,15 @@ const valueOf = (number: number): string => `${number} in partition 0`.padEnd(32
 const noViolations = { lost: 0, duplicated: 0, reordered: 0, aborted: 0, corrupt: 0 };
 
 test('outages, lost responses and redeliveries are no violations, and a passed run deletes its topics', async () => {
-  const { cluster, lines, writeMore, finish, topics } = await startSoak(3);
+  const { cluster, lines, plain, writeMore, finish, topics } = await startSoak(3);
   for (const api of ['Produce', 'EndTxn'] as const) cluster.intercept({ api, times: 2, disconnect: 'after' });
   cluster.intercept({ api: 'OffsetCommit', times: 2, error: 'UNKNOWN_SERVER_ERROR' });
   await cluster.rebalance(must(lines[0])['group'] as string);
-  cluster.intercept({ api: 'Produce', times: 1, delayMs: 1500 });
-  await expect.poll(() => lines).toContainEqual(expect.objectContaining({ event: 'pause', start: expect.any(String) }));
+  // The writers share connections. A remaining disconnect could end the delay below, and the retry would not pause.
+  await writeMore();
+  cluster.intercept({ api: 'Produce', topic: plain, times: 1, delayMs: 1500 });
+  const pause = { event: 'pause', activity: 'writes', start: expect.any(String) };
+  await expect.poll(() => lines).toContainEqual(expect.objectContaining(pause));
   cluster.intercept({ api: 'Produce', times: 7, error: 'UNKNOWN_SERVER_ERROR' });
   await expect.poll(() => lines).toContainEqual(expect.objectContaining({ event: 'error' }));
   cluster.kill(2);
