@@ -16,6 +16,7 @@ import {
   type World,
 } from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
+import { isElrEnabled, type MetadataImage } from '@tidelog/metadata';
 import type { PeerConnections } from '@tidelog/net';
 import { ErrorCode, type RequestOf, type ResolveTransactions, type ResponseInputOf } from '@tidelog/protocol';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
@@ -309,6 +310,7 @@ export class TransactionCoordinator {
     const core: TransactionsCore = new TransactionsCore({
       settings: this.#deps.settings,
       expiryClock: this.#deps.expiryClock,
+      mayHaveLostRecords: () => mayHaveLostRecords(this.#deps.replicas.image, partition),
       limit: this.#limit,
       onEvicted: (count) => this.#onEvicted(count),
       partitionsLimit: this.#partitionsLimit,
@@ -354,6 +356,12 @@ export class TransactionCoordinator {
     if (freshProducerId !== undefined) return await submit(freshProducerId);
     return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, producerEpoch: -1 };
   }
+}
+
+/** Without eligible leader replicas, the election of the last ISR member counts as clean even after a power cut. */
+function mayHaveLostRecords(image: MetadataImage, partition: number): boolean {
+  const uncleanEpoch = image.topics.get(transactionTopic)?.partitions.get(partition)?.uncleanEpoch;
+  return uncleanEpoch !== undefined || !isElrEnabled(image);
 }
 
 export interface Admission extends ProducerIdentity {

@@ -1,9 +1,11 @@
 /** Tests a transactional ID whose latest transactions were lost in a power cut, so that its epoch has decreased. */
+import type { Producer } from '@tidelog/client';
 import { expect, test } from 'vitest';
 import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 
+const settings = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' };
+
 test('a new producer commits after the old one has sent a batch with its lost epoch', async () => {
-  const settings = { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' };
   const cluster = new LinkedCluster(3, settings);
   const kafka = cluster.client('application');
   const { allNodes } = cluster.sim;
@@ -25,3 +27,54 @@ test('a new producer commits after the old one has sent a batch with its lost ep
     await commit(kafka.producer({ transactionalId: 'shop' }));
   }, 900_000);
 });
+
+/** The next producer is a new one, or an older one whose fencing the coordinator has lost too. */
+const cases = (['new', 'older'] as const).flatMap((next) =>
+  [0, 1, 2].flatMap((lostCommits) => [0, 30_000].map((waitMs) => ({ next, lostCommits, waitMs }))),
+);
+
+test.for(cases)('a lost epoch that a partition still knows is not issued again: %j', async (parameters) => {
+  const { next, lostCommits, waitMs } = parameters;
+  const cluster = new LinkedCluster(3, settings);
+  cluster.sim.hasLostRecords = true;
+  const kafka = cluster.client('application');
+  const { allNodes } = cluster.sim;
+  const newProducer = (): Producer => kafka.producer({ transactionalId: 'shop' });
+  const commit = (producer: Producer, topic: string, value: string): Promise<unknown> =>
+    producer.transaction((transaction) => transaction.send(topic, { value }));
+  /** The operating system writes back each file at its own time. */
+  const writeBack = (topic?: string): Promise<unknown> => {
+    const replicas = allNodes.flatMap(({ node }) => [...(node?.broker?.broker.replicas.all() ?? [])]);
+    return Promise.all(replicas.flatMap((one) => (one.topic === (topic ?? one.topic) ? (one.log?.flush() ?? []) : [])));
+  };
+  const read: string[] = [];
+  await cluster.run(async () => {
+    const shape = { partitions: 1, replicationFactor: 3 };
+    await kafka.admin.createTopics({ orders: shape, other: shape });
+    const older = newProducer();
+    const old = newProducer();
+    await commit(older, 'other', 'before');
+    await cluster.sleep(1000);
+    await writeBack();
+    for (let count = 0; count < lostCommits; count++) await commit(old, 'orders', 'before');
+    await new Promise((onSent) => {
+      void old.transaction((open) => open.send('orders', { value: 'open' }).then(onSent).then(never));
+    });
+    await writeBack('orders');
+    for (const node of allNodes) node.losePower(0);
+    for (const node of allNodes) node.start();
+    await cluster.sleep(waitMs);
+
+    // Advance to the epoch of the open transaction. A new producer takes the first step with InitProducerId.
+    const producer = next === 'new' ? newProducer() : older;
+    for (let count = next === 'new' ? 1 : 0; count <= lostCommits; count++) await commit(producer, 'other', 'after');
+    await commit(producer, 'orders', 'after');
+    await cluster.sleep(30_000);
+    await kafka.consumer({ topics: ['orders'], stopAtEnd: true }).run(({ value }) => void read.push(String(value)));
+  }, 900_000);
+  expect(read).toEqual([...Array.from({ length: lostCommits }, () => 'before'), 'after']);
+});
+
+function never(): Promise<never> {
+  return new Promise(() => undefined);
+}

@@ -63,6 +63,11 @@ export function isExhausted({ producerEpoch }: Transaction): boolean {
   return producerEpoch >= lastClientEpoch;
 }
 
+/** Returns the first epoch of a new producer ID. It continues the old ID's epochs, so that a retry is recognized. */
+export function wrapped(producerEpoch: number): number {
+  return producerEpoch > lastClientEpoch ? 0 : producerEpoch;
+}
+
 /** Returns true if the transaction is in PrepareCommit or PrepareAbort, waiting for its markers to be written. */
 export function isPrepared({ status }: Transaction): boolean {
   return status === 'PrepareCommit' || status === 'PrepareAbort';

@@ -5,9 +5,13 @@
  *
  * With transaction.version 2 (KIP-890), EndTxn bumps the producer epoch, so a delayed record or marker cannot be
  * mistaken for part of the next transaction.
+ *
+ * A producer ID and epoch must never be issued twice, because a partition would acknowledge the second producer's
+ * batches as duplicates of the first's. If the log may have lost its end, the loaded producer IDs may have had higher
+ * epochs. The coordinator then replaces each of them when its producer needs the next epoch.
  */
 import type { Settings } from '@tidelog/config';
-import { assert, type LogEvent, type Millis, type StateLimit, type TopicPartition } from '@tidelog/base';
+import { assert, must, type LogEvent, type Millis, type StateLimit, type TopicPartition } from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { noCapacity } from '../../runtime/core/no-capacity.ts';
@@ -20,6 +24,7 @@ import type {
   InitInput,
   ListedTransaction,
   PreparedTransaction,
+  ProducerIdentity,
   ProducerResult,
   TransactionInput,
 } from './transaction-inputs.ts';
@@ -40,6 +45,7 @@ import {
   partitionsBytes,
   transactionalIdBytes,
   withPartitions,
+  wrapped,
   type Transaction,
 } from './transaction.ts';
 
@@ -52,6 +58,8 @@ export interface TransactionsCoreOptions {
   readonly writeMarkers: (ending: PreparedTransaction) => void;
   /** Reads the clock by which transactional IDs expire. */
   readonly expiryClock: () => ExpiryClock;
+  /** Returns true if the log may ever have lost committed records, as in a power cut. Defaults to false. */
+  readonly mayHaveLostRecords?: () => boolean;
   /** The broker's limit on the memory of transactional IDs, in bytes. Defaults to no limit. */
   readonly limit?: StateLimit;
   /** Called with the number of transactional IDs that were removed early because `limit` is nearly reached. */
@@ -89,6 +97,8 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   /** Prepared transactions for which a deferred request has already timed out. */
   readonly #overdue = new WeakSet<Transaction>();
   readonly #loadedCommits = new WeakSet<Transaction>();
+  /** The loaded producer IDs whose latest epoch is unknown, because the log may have lost it. */
+  readonly #staleProducerIds = new Set<number>();
   #abortAt: Millis = Infinity;
   #expireAt: Millis = Infinity;
   /** The monotonic time at which to retry prepared transactions, or Infinity if no retry is scheduled. */
@@ -188,7 +198,10 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     this.#abortAt = ctx.now + current['transaction.abort.timed.out.transaction.cleanup.interval.ms'];
     this.#expireAt = ctx.now + current['transaction.remove.expired.transaction.cleanup.interval.ms'];
     this.#endPrepared(ctx);
+    const isStale = this.#options.mayHaveLostRecords?.() === true;
     for (const [transactionalId, known] of this.transactions) {
+      if (isStale) this.#staleProducerIds.add(known.producerId);
+      if (isStale && known.nextProducerId >= 0) this.#staleProducerIds.add(known.nextProducerId);
       if (known.status === 'PrepareCommit') this.#loadedCommits.add(known);
       if (known.status !== 'Ongoing') continue;
       const leftMs = Math.min(known.timeoutMs, Math.max(0, known.startedAt + known.timeoutMs - ctx.wall));
@@ -234,7 +247,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     // Bump the epoch unless this is a retry. A retry gets the epoch that the original request already assigned.
     // The epochs continue after the transactional ID has expired, so that a retry differs from a fenced producer.
     const producerEpoch = (known?.producerEpoch ?? Math.max(input.producerEpoch, -1)) + (retries ? 0 : 1);
-    const needsId = known === undefined || producerEpoch > lastClientEpoch;
+    const needsId = known === undefined || producerEpoch > lastClientEpoch || this.#isStale(known);
     if (needsId && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
     const growth = known === undefined ? transactionalIdBytes(transactionalId) : 0;
     if (this.#options.limit?.admit(growth, ctx.now) === false) {
@@ -242,7 +255,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     }
     const next: Transaction = {
       producerId: needsId ? (freshProducerId ?? noProducerId) : known.producerId,
-      producerEpoch: producerEpoch > lastClientEpoch ? 0 : producerEpoch,
+      producerEpoch: wrapped(producerEpoch),
       previousProducerId,
       nextProducerId: noProducerId,
       timeoutMs,
@@ -267,7 +280,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     // Defer the request before validating the producer ID and epoch. The producer may already be using the ID and epoch
     // of its next transaction, so validating now would fence it instead of letting it wait for the markers.
     if (isPrepared(known)) return this.#defer(input, ctx);
-    if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    if (known.producerId !== input.producerId) return reject(this.#otherProducerError(input));
     if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
     const isOpen = known.status === 'Ongoing';
     const partitions = withPartitions(isOpen ? known.partitions : noPartitions, topics);
@@ -316,7 +329,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (!isRepeated) {
       // The client is ending its next transaction before the previous one has completed.
       if (bumpsEpoch && isPrepared(known)) return ctx.replyNow(to, rejected(ErrorCode.CONCURRENT_TRANSACTIONS));
-      if (known.producerId !== input.producerId) return reject(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+      if (known.producerId !== input.producerId) return reject(this.#otherProducerError(input));
       if (!holdsEpoch(known, input)) return reject(ErrorCode.PRODUCER_FENCED);
     }
     if (isPrepared(known)) {
@@ -329,7 +342,9 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
     if (isOver) {
       const isSame = known.status === (isCommit ? 'CompleteCommit' : 'CompleteAbort');
       if (!isSame) return reject(ErrorCode.INVALID_TXN_STATE);
-      return known.producerEpoch > lastClientEpoch ? this.#rotate(input, known, ctx) : ctx.reply(to, accepted(known));
+      // An abort may have been a timeout, which bumps the epoch without assigning a new producer ID.
+      const needsId = known.producerEpoch > lastClientEpoch || (bumpsEpoch && !isCommit && this.#isStale(known));
+      return needsId ? this.#rotate(input, known, ctx) : ctx.reply(to, accepted(known));
     }
     if (!isOpen && isCommit) return reject(ErrorCode.INVALID_TXN_STATE);
     const status = isCommit ? 'PrepareCommit' : 'PrepareAbort';
@@ -339,7 +354,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       this.#prepare(transactionalId, { ...known, status, partitions, updatedAt: ctx.wall, clientVersion: 0 }, ctx);
       return ctx.reply(to, accepted(known));
     }
-    const rotates = isExhausted(known);
+    const rotates = isExhausted(known) || this.#isStale(known);
     if (rotates && freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
     const next = {
       ...bumped(known),
@@ -348,11 +363,18 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       updatedAt: ctx.wall,
       clientVersion: epochBumpVersion,
     } as const;
-    this.#prepare(transactionalId, rotates ? { ...next, nextProducerId: freshProducerId ?? noProducerId } : next, ctx);
-    ctx.reply(
-      to,
-      rotates ? accepted({ producerId: freshProducerId ?? noProducerId, producerEpoch: 0 }) : accepted(next),
-    );
+    const producerId = rotates ? must(freshProducerId) : known.producerId;
+    this.#prepare(transactionalId, rotates ? { ...next, nextProducerId: producerId } : next, ctx);
+    ctx.reply(to, accepted({ producerId, producerEpoch: wrapped(next.producerEpoch) }));
+  }
+
+  #isStale({ producerId }: Pick<Transaction, 'producerId'>): boolean {
+    return this.#staleProducerIds.has(producerId);
+  }
+
+  /** A producer whose ID was replaced for being stale gets the error that a bumped epoch would have caused. */
+  #otherProducerError(input: ProducerIdentity): ErrorCode {
+    return this.#isStale(input) ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_PRODUCER_ID_MAPPING;
   }
 
   /**
@@ -371,13 +393,13 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
   }
 
   /**
-   * Assigns a new producer ID to a producer whose epochs are exhausted. This happens when a transaction timeout has
-   * bumped its epoch to the reserved value 32767.
+   * Assigns a new producer ID after a transaction timeout has bumped the epoch of a stale producer ID, or has bumped
+   * an epoch to the reserved value 32767.
    */
   #rotate({ to, transactionalId, freshProducerId }: EndInput, known: Transaction, ctx: TransactionContext): void {
     if (freshProducerId === undefined) return ctx.replyNow(to, needsProducerId);
-    const { producerId: previousProducerId } = known;
-    const next = { ...known, producerId: freshProducerId, producerEpoch: 0, previousProducerId, updatedAt: ctx.wall };
+    const producerEpoch = wrapped(known.producerEpoch);
+    const next = { ...known, producerId: freshProducerId, producerEpoch, updatedAt: ctx.wall };
     this.#write(transactionalId, next, ctx);
     ctx.reply(to, accepted(next));
   }
@@ -405,7 +427,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
       ...ending,
       ...(isRotated && {
         producerId: ending.nextProducerId,
-        producerEpoch: 0,
+        producerEpoch: wrapped(ending.producerEpoch),
         previousProducerId: ending.producerId,
         nextProducerId: noProducerId,
       }),
