@@ -56,7 +56,7 @@ export const exemptions = [
   'release of an undelivered record',
   // An offset or a tombstone expires too early or too late, by no more than the error of the nodes' wall clocks.
   'expiry by a wrong clock',
-  // The objects of an abandoned upload stay until their partition's next manifest, which a wrong clock has delayed.
+  // An abandoned upload stays until its compacted partition's next manifest, which a wrong clock has delayed.
   'abandoned upload after a wrong clock',
   // A transaction committed after the backup checkpoint is aborted, because its decision is neither in a checkpoint
   // nor on the disk of any replica.

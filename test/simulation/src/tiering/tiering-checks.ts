@@ -104,7 +104,7 @@ export class TieringChecks {
     if (object?.kind !== 'segment' && object?.kind !== 'page' && object?.kind !== 'manifest') return false;
     const log = this.#watch.logOf(object);
     if (log === undefined || object.stamp.offset < log.pointer.manifestOffset) return false;
-    if (!this.#cluster.clocks.hasJumped) return false;
+    if (!isCompactedTopic(log.topic) || !this.#cluster.clocks.hasJumped) return false;
     this.#cluster.exempt('abandoned upload after a wrong clock');
     return true;
   }
