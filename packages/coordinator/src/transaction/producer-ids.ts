@@ -54,6 +54,11 @@ export class ProducerIds {
     return id;
   }
 
+  /** Fetches the first block before it is needed. */
+  prefetch(): void {
+    if (this.#current === undefined && this.#nextBlock === undefined) this.#fetch();
+  }
+
   /** Returns an unused producer ID, waiting up to `maxWaitMs` for a new block. Returns undefined on timeout. */
   async generate(maxWaitMs: Millis): Promise<number | undefined> {
     const id = this.take();

@@ -307,10 +307,13 @@ export class TransactionCoordinator {
   }
 
   #makeCore(partition: number, coordinatorEpoch: number): TransactionsCore {
+    const { replicas, producerIds } = this.#deps;
+    // A commit that replaces a stale producer ID must not have to wait for a controller that has failed since.
+    if (mayHaveLostRecords(replicas.image, partition)) producerIds.prefetch();
     const core: TransactionsCore = new TransactionsCore({
       settings: this.#deps.settings,
       expiryClock: this.#deps.expiryClock,
-      mayHaveLostRecords: () => mayHaveLostRecords(this.#deps.replicas.image, partition),
+      mayHaveLostRecords: () => mayHaveLostRecords(replicas.image, partition),
       limit: this.#limit,
       onEvicted: (count) => this.#onEvicted(count),
       partitionsLimit: this.#partitionsLimit,

@@ -29,12 +29,13 @@ test('a new producer commits after the old one has sent a batch with its lost ep
 });
 
 /** The next producer is a new one, or an older one whose fencing the coordinator has lost too. */
-const cases = (['new', 'older'] as const).flatMap((next) =>
-  [0, 1, 2].flatMap((lostCommits) => [0, 30_000].map((waitMs) => ({ next, lostCommits, waitMs }))),
-);
+const cases = (['new', 'older'] as const).flatMap((next) => [
+  ...[0, 1, 2].flatMap((lostCommits) => [0, 30_000].map((waitMs) => ({ next, lostCommits, waitMs, elr: 1 }))),
+  { next, lostCommits: 1, waitMs: 0, elr: 0 },
+]);
 
 test.for(cases)('a lost epoch that a partition still knows is not issued again: %j', async (parameters) => {
-  const { next, lostCommits, waitMs } = parameters;
+  const { next, lostCommits, waitMs, elr } = parameters;
   const cluster = new LinkedCluster(3, settings);
   cluster.sim.hasLostRecords = true;
   const kafka = cluster.client('application');
@@ -51,6 +52,7 @@ test.for(cases)('a lost epoch that a partition still knows is not issued again: 
   await cluster.run(async () => {
     const shape = { partitions: 1, replicationFactor: 3 };
     await kafka.admin.createTopics({ orders: shape, other: shape });
+    await kafka.admin.updateFeatures({ 'eligible.leader.replicas.version': elr }, { downgrade: 'safe' });
     const older = newProducer();
     const old = newProducer();
     await commit(older, 'other', 'before');
@@ -73,6 +75,36 @@ test.for(cases)('a lost epoch that a partition still knows is not issued again: 
     await kafka.consumer({ topics: ['orders'], stopAtEnd: true }).run(({ value }) => void read.push(String(value)));
   }, 900_000);
   expect(read).toEqual([...Array.from({ length: lostCommits }, () => 'before'), 'after']);
+});
+
+test.for([false, true])('a commit needs no controller after a restart (earlier crash: %s)', async (hasCrashed) => {
+  const cluster = new LinkedCluster(3, settings, { dedicatedControllers: true, hosts: false });
+  const kafka = cluster.client('application');
+  const { nodes: brokers, allNodes } = cluster.sim;
+  const producer = kafka.producer({ transactionalId: 'shop' });
+  /** Commits a transaction, and returns the producer ID of the next one. */
+  const commit = async (): Promise<number | undefined> => {
+    await producer.transaction((transaction) => transaction.send('orders', { value: 'order' }));
+    await cluster.sleep(100);
+    return (await kafka.admin.listTransactions())[0]?.producerId;
+  };
+  await cluster.run(async () => {
+    await kafka.admin.createTopics({ orders: { partitions: 1, replicationFactor: 3 } });
+    await commit();
+    if (hasCrashed) {
+      for (const node of brokers) node.kill();
+      for (const node of brokers) node.start();
+    }
+    const before = await commit();
+    for (const node of brokers) {
+      await new Promise<void>((onStopped) => node.stop(30_000, onStopped));
+      node.start();
+      await cluster.sleep(15_000);
+    }
+    for (const node of allNodes) if (!brokers.includes(node)) node.kill();
+    const isReplaced = (await commit()) !== before;
+    expect(isReplaced).toBe(hasCrashed);
+  }, 900_000);
 });
 
 function never(): Promise<never> {
