@@ -14,7 +14,7 @@ import { codesOf, isTransient } from './core/error-codes.ts';
 import { MetadataCache, type RefreshOptions } from './metadata-cache.ts';
 import { OverdueRequests } from './overdue-requests.ts';
 import { sendObserved, type RequestListener } from './request-event.ts';
-import { RetryDeadline, untilAborted, within } from './retry-deadline.ts';
+import { RetryDeadline, untilAborted, withdrawingUnsent, within } from './retry-deadline.ts';
 import { describeTarget, type RequestTarget } from './target.ts';
 
 /** Options for {@link Cluster}. Applications set them through `KafkaOptions`. */
@@ -99,7 +99,7 @@ export interface RequestOnceOptions {
   readonly onUploadProgress?: (() => void) | undefined;
   /** The highest API version to use. By default the client uses the highest that both sides support. */
   readonly maxVersion?: number | undefined;
-  /** Stops waiting and rejects with the signal's reason. The broker may still process the request. */
+  /** Stops waiting and rejects with the signal's reason. The broker may still process a request that was sent. */
   readonly signal?: AbortSignal | undefined;
   /**
    * For a request to `routeTo.broker`, returns the partitions that the broker was chosen for. If the response is
@@ -260,7 +260,9 @@ export class Cluster implements AsyncDisposable {
   ): Promise<ResponseOf<A>> {
     options.signal?.throwIfAborted();
     try {
-      return await untilAborted(this.#send(target, api, request, options), options.signal);
+      return await withdrawingUnsent(request, (body) => {
+        return untilAborted(this.#send(target, api, body, options), options.signal);
+      });
     } catch (error) {
       throw this.#toKafkaError(error);
     }

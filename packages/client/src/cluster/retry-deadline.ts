@@ -1,5 +1,7 @@
 /** Timeouts, cancellation and retry backoff. */
 import { backoffMs, onAbort, sleep, type Backoff, type Millis, type World } from '@tidelog/base';
+import { requestFor, type RequestFor } from '@tidelog/net';
+import type { Api } from '@tidelog/protocol';
 import { hasCode, KafkaError } from '../kafka-error.ts';
 
 export interface RetryDeadlineOptions {
@@ -103,5 +105,25 @@ export async function within<T>(world: World, ms: Millis, promise: Promise<T>): 
     return await Promise.race([promise, late]);
   } finally {
     timer.cancel();
+  }
+}
+
+/**
+ * Runs `call` with a request that can be written only until that call has settled. A call can time out or be aborted
+ * while its request waits for a lookup or a connection. Sent later, the request could undo the caller's next one: for
+ * example, an InitProducerId would fence its own producer.
+ */
+export async function withdrawingUnsent<A extends Api, T>(
+  request: RequestFor<A>,
+  call: (request: RequestFor<A>) => Promise<T>,
+): Promise<T> {
+  let isSettled = false;
+  try {
+    return await call((version) => {
+      if (isSettled) throw new KafkaError('TIMED_OUT', 'The request was not sent, because its call has ended');
+      return requestFor(request, version);
+    });
+  } finally {
+    isSettled = true;
   }
 }

@@ -7,7 +7,7 @@ import { settle } from '../admin/items.ts';
 import { deleteTopicById } from '../admin/topics.ts';
 import type { CallOptions } from '../call-options.ts';
 import type { Cluster, RequestOnceOptions, RequestOptions } from '../cluster/cluster.ts';
-import { within, type RetryDeadline } from '../cluster/retry-deadline.ts';
+import { withdrawingUnsent, within, type RetryDeadline } from '../cluster/retry-deadline.ts';
 import { routeTo } from '../cluster/target.ts';
 import { brokerError, hasCode, isRetriableError, KafkaError } from '../kafka-error.ts';
 import { explainUnsupported, listQueues, type QueueCreator } from './queue-creator.ts';
@@ -129,8 +129,10 @@ export class QueueLeader {
       try {
         // A request timeout would close the connection, which other calls share.
         const totalTimeoutMs = deadline.remainingMs + this.cluster.requestTimeoutMs;
-        const sent = this.sendOnce(api, request, { signal, purpose, totalTimeoutMs, onUploadProgress });
-        return await within(this.cluster.world, deadline.remainingMs, sent);
+        const attempt = { signal, purpose, totalTimeoutMs, onUploadProgress };
+        return await withdrawingUnsent(request, (body) => {
+          return within(this.cluster.world, deadline.remainingMs, this.sendOnce(api, body, attempt));
+        });
       } catch (error) {
         if (hasCode(error, 'UNKNOWN_PRODUCER_ID')) throw this.#unknownOutcome(api, error);
         if (!isRetriableError(error) || (isMissingQueue(error) && !create)) throw error;
