@@ -1,6 +1,6 @@
 import { must } from '@tidelog/base';
 import { until } from '@tidelog/net/testing';
-import { ConsumerGroupHeartbeat, ErrorCode, OffsetCommit } from '@tidelog/protocol';
+import { ConsumerGroupHeartbeat, ErrorCode, ListOffsets, OffsetCommit } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { ScriptedBroker } from '../../testing/scripted-broker.ts';
 
@@ -98,6 +98,20 @@ test('a queued commit of the processed offsets fails if the partition is lost', 
   const [, queued] = await Promise.allSettled([commitAt(1), consumer.commit()]);
   expect(queued).toMatchObject({ reason: { code: 'REBALANCE_IN_PROGRESS' } });
   expect(broker.writes).not.toContain('OffsetCommit orders-0@2');
+});
+
+test('a lookup that a seek has overridden gives a lost partition no offset to commit', async () => {
+  const { broker, consumer, commitAt, rejoin } = await start();
+  const commits: Promise<unknown>[] = [];
+  const lookedUp = broker.delayNext(ListOffsets, () => {
+    consumer.seek('orders', 0, 1);
+    commits.push(Promise.allSettled([commitAt(0), consumer.commit()]));
+    return rejoin();
+  });
+  consumer.seek('orders', 0, 'latest');
+  await lookedUp;
+  await Promise.all(commits);
+  expect(broker.writes).toEqual(['OffsetCommit orders-0@0']);
 });
 
 test('a commit after closing does not report success for offsets that it left out', async () => {
