@@ -181,10 +181,20 @@ export class GroupWorkload {
         // Treat INVALID_PARTITIONS as success, because it is the response to a retry of a request that already
         // succeeded.
         if (error === ErrorCode.NONE || error === ErrorCode.INVALID_PARTITIONS) break;
+        if (error === ErrorCode.INVALID_REPLICATION_FACTOR && !this.#injectsFaults && this.#lacksBrokers()) break;
         await this.#operator.sleep(300);
       }
       this.#isGrowing = false;
     });
+  }
+
+  /** Returns true if a drain has left too few brokers for the topic's raised replication factor (seed 2019892625). */
+  #lacksBrokers(): boolean {
+    const { nodes, upNodes } = this.#cluster;
+    const image = upNodes[0]?.node?.broker?.broker.replicas.image;
+    const uncordoned = nodes.filter(({ id }) => image?.configs.broker(id).has('cordoned.log.dirs') !== true);
+    const first = image?.topics.get(sharedTopic)?.partitions.get(0);
+    return first !== undefined && uncordoned.length < first.replicas.length - first.removingReplicas.length;
   }
 
   /**
