@@ -1,6 +1,8 @@
 /** A request whose call has ended must not be sent later, because it could undo the caller's next request. */
+import { world } from '@tidelog/net/testing';
 import { AlterQueue, FindCoordinator, InitProducerId, Metadata, type Api } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
+import { Kafka, type RequestEvent } from '../index.ts';
 import { ScriptedBroker, settle } from '../testing/scripted-broker.ts';
 import type { Cluster } from './cluster.ts';
 import { routeTo, type RequestTarget } from './target.ts';
@@ -56,6 +58,22 @@ describe.each<[string, RequestTarget, Api]>([
     await expect(abort(broker.kafka.cluster)).rejects.toThrow();
     await expectOnlyNext(broker);
   });
+});
+
+test('a request to any broker is reported as canceled if its call is aborted while the client connects', async () => {
+  const broker = await ScriptedBroker.start();
+  const completed = Promise.withResolvers<RequestEvent>();
+  await using kafka = new Kafka({
+    brokers: broker.address,
+    world,
+    requestListener: { onCompleted: completed.resolve },
+  });
+  const controller = new AbortController();
+  const sent = kafka.cluster.request(routeTo.anyBroker, Metadata, { topics: [] }, { signal: controller.signal });
+  controller.abort();
+  await expect(sent).rejects.toThrow();
+  expect(await completed.promise).toMatchObject({ isCanceled: true });
+  expect(broker.requestsOf(Metadata)).toEqual([]);
 });
 
 test("a queue's request is not sent if its call times out during the lookup", async () => {

@@ -2,6 +2,7 @@
 import type { Millis, World } from '@tidelog/base';
 import { requestFor, type Endpoint, type RequestFor } from '@tidelog/net';
 import type { Api, RequestInputOf, ResponseOf } from '@tidelog/protocol';
+import { RequestWithdrawnError } from './retry-deadline.ts';
 
 /** A request and its outcome. Timestamps are in milliseconds since the Unix epoch. */
 export interface RequestEvent {
@@ -27,7 +28,10 @@ export interface RequestEvent {
   readonly response?: unknown;
   /** The failure, if no response arrived. */
   readonly error?: unknown;
-  /** True if the client closed the connection itself, for example when a consumer closes during a fetch. */
+  /**
+   * True if the client canceled the request itself: for example, a consumer closed during a fetch, or the call ended
+   * before its request was sent.
+   */
   readonly isCanceled?: boolean;
 }
 
@@ -68,7 +72,8 @@ export async function sendObserved<A extends Api>(
     requestListener.onCompleted?.({ ...event, response, completedAt: world.clock.wall() });
     return response;
   } catch (error) {
-    requestListener.onCompleted?.({ ...event, error, completedAt: world.clock.wall(), isCanceled: isCanceled() });
+    const wasCanceled = error instanceof RequestWithdrawnError || isCanceled();
+    requestListener.onCompleted?.({ ...event, error, completedAt: world.clock.wall(), isCanceled: wasCanceled });
     throw error;
   }
 }

@@ -108,6 +108,9 @@ export async function within<T>(world: World, ms: Millis, promise: Promise<T>): 
   }
 }
 
+/** Only request listeners see this error, because the request's caller has stopped waiting. */
+export class RequestWithdrawnError extends Error {}
+
 /**
  * Runs `call` with a request that can be written only until that call has settled. A call can time out or be aborted
  * while its request waits for a lookup or a connection. Sent later, the request could undo the caller's next one: for
@@ -120,7 +123,7 @@ export async function withdrawingUnsent<A extends Api, T>(
   let isSettled = false;
   try {
     return await call((version) => {
-      if (isSettled) throw new KafkaError('TIMED_OUT', 'The request was not sent, because its call has ended');
+      if (isSettled) throw new RequestWithdrawnError('The request was not sent, because its call has ended');
       return requestFor(request, version);
     });
   } finally {
