@@ -116,6 +116,18 @@ test.each([
   expect(await fetch(request)).toMatchObject({ offsets });
 });
 
+test.each([
+  { isr: [1, 2], fetchOffset: 9, error: 'OFFSET_OUT_OF_RANGE' },
+  { isr: [2], fetchOffset: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { isr: [2], fetchOffset: 0, lastFetchedEpoch: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { isr: [2], fetchOffset: -1, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { isr: [2], fetchOffset: 0, error: 'NONE' },
+])('a follower reports an offset as out of range only if it is in sync: %j', async ({ isr, error, ...request }) => {
+  const { virtual, replica, fetch } = await setUp();
+  await virtual.elect(replica, 2, isr);
+  expect(await fetch(request)).toMatchObject({ error });
+});
+
 test('deleted records are not served', async () => {
   const { replica, fetch } = await setUp();
   replica.applyDeletion({ offset: 3, leaderEpoch: 1 });
