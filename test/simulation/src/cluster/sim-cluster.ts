@@ -206,7 +206,7 @@ export class SimCluster {
     if (node.activeDiskFaults > 0 || (node.isStarting && node.hasFullVolume)) {
       return this.exempt('failure during a disk fault');
     }
-    if (!node.isVoter && error.message.includes('follows a quorum recovery')) {
+    if (error.message.includes('follows a quorum recovery')) {
       // Follow the instructions in the error message, as an operator would.
       node.beforeStart = ({ disk }, { metadataLogDir }) =>
         disk.removeDirectoryAsync(`${metadataLogDir}/__cluster_metadata-0`);

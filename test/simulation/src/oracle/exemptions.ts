@@ -38,8 +38,8 @@ export const exemptions = [
   'fetch error during corruption',
   // A process or a coordinator shard fails while a fault affects its node's disk.
   'failure during a disk fault',
-  // A broker stops because it cannot compare its metadata log with that of a recovered quorum, which has already
-  // replaced its log with a snapshot.
+  // A node stops because it cannot compare its metadata log with that of a recovered quorum, which has already
+  // replaced its log with a snapshot. An emptied voter is affected if it has copied only records of earlier epochs.
   'snapshot after a quorum recovery',
   // A former coordinator, or one that is still loading, responds from stale state, as in Kafka.
   'stale coordinator',
