@@ -71,6 +71,8 @@ export class SimCluster {
   readonly exemptions = new Map<Exemption, number>();
   readonly exempt: Exempt = (name) => void this.exemptions.set(name, (this.exemptions.get(name) ?? 0) + 1);
   readonly budget: LossBudget;
+  /** The voters that lost their metadata disks before the latest quorum recovery. */
+  emptiedVoters: readonly SimNode[] = [];
   /** Called whenever a node has finished starting. */
   onUp: (node: SimNode) => void = () => undefined;
   onStart: (node: SimNode) => void = () => undefined;
@@ -206,7 +208,8 @@ export class SimCluster {
     if (node.activeDiskFaults > 0 || (node.isStarting && node.hasFullVolume)) {
       return this.exempt('failure during a disk fault');
     }
-    if (error.message.includes('follows a quorum recovery')) {
+    const mayLag = !node.isVoter || this.emptiedVoters.includes(node);
+    if (mayLag && error.message.includes('follows a quorum recovery')) {
       // Follow the instructions in the error message, as an operator would.
       node.beforeStart = ({ disk }, { metadataLogDir }) =>
         disk.removeDirectoryAsync(`${metadataLogDir}/__cluster_metadata-0`);

@@ -80,6 +80,7 @@ const severalEmptyVoters: Fault = {
       node.supervised = false;
     }
     for (const node of emptied) node.metadataVolume.replace();
+    cluster.emptiedVoters = emptied;
     const keptVoters = emptied.map(({ id }) => ({ nodeId: id }));
     survivor.beforeStart = (world, config) => recoverQuorum({ world, config, keptVoters, isRestored: false });
     later(diskReplacementMs, () => {
