@@ -117,14 +117,14 @@ test.each([
 });
 
 test.each([
-  { isr: [1, 2], fetchOffset: 9, error: 'OFFSET_OUT_OF_RANGE' },
-  { isr: [2], fetchOffset: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { isr: [2], fetchOffset: 0, lastFetchedEpoch: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { isr: [2], fetchOffset: -1, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { isr: [2], fetchOffset: 0, error: 'NONE' },
-])('a follower reports an offset as out of range only if it is in sync: %j', async ({ isr, error, ...request }) => {
+  { fetchOffset: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { fetchOffset: 3, lastFetchedEpoch: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { fetchOffset: 2, error: 'OFFSET_OUT_OF_RANGE' },
+  { fetchOffset: 3, error: 'NONE' },
+])('a follower reports only a deleted offset as out of range: %j', async ({ error, ...request }) => {
   const { virtual, replica, fetch } = await setUp();
-  await virtual.elect(replica, 2, isr);
+  replica.applyDeletion({ offset: 3, leaderEpoch: 1 });
+  await virtual.elect(replica, 2, [1, 2]);
   expect(await fetch(request)).toMatchObject({ error });
 });
 

@@ -1,4 +1,5 @@
 /** A consumer fetches from the follower in its rack (KIP-392), and that follower stops replicating. */
+import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 
@@ -40,11 +41,24 @@ test('a consumer returns to the leader when the metadata shows that its follower
   expect(offsets).toEqual([0, 1, 2]);
 });
 
-test('a consumer keeps a position that is out of range only on a follower', async () => {
-  const { cluster, consumer, offsets } = await startWithLaggingFollower();
-  await cluster.run(async () => {
-    consumer.seek('orders', 0, 2);
-    await cluster.sleep(2000);
-  });
-  expect(offsets).toEqual([0, 2]);
-});
+test.each(['NOT_LEADER_OR_FOLLOWER', 'OFFSET_OUT_OF_RANGE'] as const)(
+  "a consumer keeps a position beyond a follower's log end after %s",
+  async (error) => {
+    const { cluster, reader, consumer, offsets } = await startWithLaggingFollower();
+    const send = reader.cluster.requestOnce.bind(reader.cluster);
+    // Tidelog's followers return the first error, and Kafka's the second.
+    const requestOnce: typeof send<typeof Fetch> = async (target, api, request, options) => {
+      const response = await send(target, api, request, options);
+      const partitions = api === Fetch ? response.responses.flatMap((topic) => topic.partitions) : [];
+      for (const partition of partitions.filter(({ errorCode }) => errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER))
+        Object.assign(partition, { errorCode: ErrorCode[error] });
+      return response;
+    };
+    Object.assign(reader.cluster, { requestOnce });
+    await cluster.run(async () => {
+      consumer.seek('orders', 0, 2);
+      await cluster.sleep(2000);
+    });
+    expect(offsets).toEqual([0, 2]);
+  },
+);
