@@ -117,14 +117,15 @@ test.each([
 });
 
 test.each([
-  { fetchOffset: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { fetchOffset: 3, lastFetchedEpoch: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { fetchOffset: 2, error: 'OFFSET_OUT_OF_RANGE' },
-  { fetchOffset: 3, error: 'NONE' },
-])('a follower reports only a deleted offset as out of range: %j', async ({ error, ...request }) => {
+  { isr: [1, 2], fetchOffset: 9, error: 'OFFSET_OUT_OF_RANGE' },
+  { isr: [2], fetchOffset: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { isr: [2], fetchOffset: 3, lastFetchedEpoch: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
+  { isr: [2], fetchOffset: 2, error: 'OFFSET_OUT_OF_RANGE' },
+  { isr: [2], fetchOffset: 3, error: 'NONE' },
+])('outside the ISR, only a deleted offset is out of range: %j', async ({ isr, error, ...request }) => {
   const { virtual, replica, fetch } = await setUp();
   replica.applyDeletion({ offset: 3, leaderEpoch: 1 });
-  await virtual.elect(replica, 2, [1, 2]);
+  await virtual.elect(replica, 2, isr);
   expect(await fetch(request)).toMatchObject({ error });
 });
 

@@ -46,7 +46,7 @@ test.each(['NOT_LEADER_OR_FOLLOWER', 'OFFSET_OUT_OF_RANGE'] as const)(
   async (error) => {
     const { cluster, reader, consumer, offsets } = await startWithLaggingFollower();
     const send = reader.cluster.requestOnce.bind(reader.cluster);
-    // Tidelog's followers return the first error, and Kafka's the second.
+    // Outside the ISR, Tidelog's followers return the first error, and Kafka's the second.
     const requestOnce: typeof send<typeof Fetch> = async (target, api, request, options) => {
       const response = await send(target, api, request, options);
       const partitions = api === Fetch ? response.responses.flatMap((topic) => topic.partitions) : [];
