@@ -1,4 +1,5 @@
 import type { Kafka } from '@tidelog/client';
+import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 
@@ -6,6 +7,16 @@ import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 async function start() {
   const cluster = new LinkedCluster(3, { 'self.healing.enable': 'false' });
   const reader = cluster.client('reader', { brokers: ['n1:9092'] });
+  const send = reader.cluster.requestOnce.bind(reader.cluster);
+  // Beyond its log end, a deposed leader of Tidelog returns NOT_LEADER_OR_FOLLOWER, and Kafka's OFFSET_OUT_OF_RANGE.
+  const requestOnce: typeof send<typeof Fetch> = async (target, api, request, options) => {
+    const response = await send(target, api, request, options);
+    const partitions = api === Fetch ? response.responses.flatMap((topic) => topic.partitions) : [];
+    for (const partition of partitions.filter(({ errorCode }) => errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER))
+      Object.assign(partition, { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE });
+    return response;
+  };
+  Object.assign(reader.cluster, { requestOnce });
   await cluster.run(async () => {
     await cluster.sleep(5000);
     await reader.admin.createTopics({ orders: { assignment: [[1, 2, 3]] } });
