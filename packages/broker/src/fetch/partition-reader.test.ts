@@ -2,7 +2,7 @@
 import { Chunks, must } from '@tidelog/base';
 import { addHole } from '@tidelog/log/testing';
 import { batchesOf, buildEndTxnMarker, errorName, Fetch, ListOffsets } from '@tidelog/protocol';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { ShareLog } from '../share/share-log.ts';
 import { batchOf } from '../testing/records.ts';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
@@ -114,35 +114,6 @@ test.each([
   const { virtual, replica, fetch } = await setUp();
   await virtual.elect(replica, 2, [1, 2]);
   expect(await fetch(request)).toMatchObject({ offsets });
-});
-
-test.each([
-  { isr: [1, 2], fetchOffset: 9, error: 'OFFSET_OUT_OF_RANGE' },
-  { isr: [2], fetchOffset: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { isr: [2], fetchOffset: 3, lastFetchedEpoch: 9, error: 'NOT_LEADER_OR_FOLLOWER' },
-  { isr: [2], fetchOffset: 2, error: 'OFFSET_OUT_OF_RANGE' },
-  { isr: [2], fetchOffset: 3, error: 'NONE' },
-])('outside the ISR, only a deleted offset is out of range: %j', async ({ isr, error, ...request }) => {
-  const { virtual, replica, fetch } = await setUp();
-  replica.applyDeletion({ offset: 3, leaderEpoch: 1 });
-  await virtual.elect(replica, 2, isr);
-  expect(await fetch(request)).toMatchObject({ error });
-});
-
-test.each([
-  [{}, 'NOT_LEADER_OR_FOLLOWER'],
-  [follower, 'OFFSET_OUT_OF_RANGE'],
-])('a leader without a controller responds to a fetch with %j beyond its log end with %s', async (request, error) => {
-  const { virtual, fetch } = await setUp();
-  vi.spyOn(virtual.broker.replicas.isolation, 'isHeartbeatOverdue', 'get').mockReturnValue(true);
-  expect(await fetch({ ...request, fetchOffset: 9 })).toMatchObject({ error });
-});
-
-test('a follower on a withdrawn broker reports no offset as beyond the log end', async () => {
-  const { virtual, replica, fetch } = await setUp();
-  await virtual.elect(replica, 2, [1, 2]);
-  virtual.broker.replicas.withdraw('all');
-  expect(await fetch({ fetchOffset: 9 })).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER' });
 });
 
 test('deleted records are not served', async () => {

@@ -37,6 +37,7 @@ export type PeerPurpose =
   | 'isolation'
   | 'lag'
   | 'lost-records'
+  | 'out-of-range'
   | 'probe'
   | 'record-ages'
   | 'replication'

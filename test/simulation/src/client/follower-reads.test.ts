@@ -46,7 +46,7 @@ test.each(['NOT_LEADER_OR_FOLLOWER', 'OFFSET_OUT_OF_RANGE'] as const)(
   async (error) => {
     const { cluster, reader, consumer, offsets } = await startWithLaggingFollower();
     const send = reader.cluster.requestOnce.bind(reader.cluster);
-    // Outside the ISR, Tidelog's followers return the first error, and Kafka's the second.
+    // Without the leader, Tidelog's followers return the first error, and Kafka's the second.
     const requestOnce: typeof send<typeof Fetch> = async (target, api, request, options) => {
       const response = await send(target, api, request, options);
       const partitions = api === Fetch ? response.responses.flatMap((topic) => topic.partitions) : [];
@@ -57,7 +57,8 @@ test.each(['NOT_LEADER_OR_FOLLOWER', 'OFFSET_OUT_OF_RANGE'] as const)(
     Object.assign(reader.cluster, { requestOnce });
     await cluster.run(async () => {
       consumer.seek('orders', 0, 2);
-      await cluster.sleep(2000);
+      // The follower first waits five seconds for the leader's confirmation.
+      await cluster.sleep(7000);
     });
     expect(offsets).toEqual([0, 2]);
   },

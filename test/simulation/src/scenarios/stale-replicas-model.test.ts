@@ -12,7 +12,7 @@ import { oneOf } from '../random-choice.ts';
 
 const replicas = [1, 2, 3, 4];
 const rounds = 4;
-const once = { totalTimeoutMs: 1000 };
+const once = { totalTimeoutMs: 30_000 };
 
 async function leaderNamedBy({ cluster }: Kafka, brokerId: number) {
   const request = { topics: [{ name: 'orders' }] };
@@ -34,7 +34,7 @@ function injectFault({ sim }: LinkedCluster, random: SeededRandom, leaderId: num
   const others = replicas.filter((id) => id !== leaderId);
   const ids = random.next() < 0.7 ? [leaderId, oneOf(random, others)] : [leaderId];
   const victims = sim.nodes.filter(({ id }) => ids.includes(id));
-  if (random.next() < 0.2) {
+  if (random.next() < 0.3) {
     for (const node of victims) node.pause();
     return { ids, repairs: victims.map((node) => () => node.resume()) };
   }
@@ -55,12 +55,13 @@ test.each(modelSeeds(4))('no stale replica makes a consumer reset its position: 
   const random = new SeededRandom(seed);
   const settings = { 'self.healing.enable': String(seed % 2 === 0) };
   const cluster = new LinkedCluster(5, settings, { dedicatedControllers: true, hosts: false });
-  const reader = cluster.client('reader');
+  const kafka = cluster.client('admin');
   const errors = new Set<string>();
   let committedEnd = 0;
-  let isRunning = true;
+  const ended = new AbortController();
   const probe = async (brokerId: number): Promise<void> => {
-    while (isRunning) {
+    const reader = cluster.client(`reader-${brokerId}`);
+    while (!ended.signal.aborted) {
       errors.add(await fetchVia(reader, brokerId, committedEnd).catch(() => 'no response'));
       await cluster.sleep(100);
     }
@@ -68,24 +69,25 @@ test.each(modelSeeds(4))('no stale replica makes a consumer reset its position: 
 
   await cluster.run(async () => {
     await cluster.sleep(5000);
-    await reader.admin.createTopics({ orders: { assignment: [replicas], config: { 'min.insync.replicas': '2' } } });
-    await reader.producer().send('orders', { value: 'first' });
+    await kafka.admin.createTopics({ orders: { assignment: [replicas], config: { 'min.insync.replicas': '2' } } });
+    await kafka.producer().send('orders', { value: 'first' });
     const probes = Promise.all(replicas.map(probe));
     for (let round = 0; round < rounds; round++) {
-      const { ids, repairs } = injectFault(cluster, random, (await leaderNamedBy(reader, 5)).leaderId);
-      await cluster.sleep(12_000 + random.below(13_000));
-      await using writer = cluster.client('writer', {
-        brokers: [`n${must(replicas.find((id) => !ids.includes(id)))}:9092`],
-      });
+      const { ids, repairs } = injectFault(cluster, random, (await leaderNamedBy(kafka, 5)).leaderId);
+      const healthyId = must(replicas.find((id) => !ids.includes(id)));
+      while ([-1, ...ids].includes((await leaderNamedBy(kafka, healthyId)).leaderId)) await cluster.sleep(100);
+      // The stale replicas may or may not have noticed the fault when the new leader commits.
+      await cluster.sleep(oneOf(random, [0, 0, random.below(15_000)]));
+      await using writer = cluster.client('writer', { brokers: [`n${healthyId}:9092`] });
       committedEnd = (await writer.producer().send('orders', { value: `round ${round}` })).offset + 1;
-      await cluster.sleep(random.below(5000));
+      await cluster.sleep(random.below(8000));
       while (repairs.length > 0) {
         repairs.splice(random.below(repairs.length), 1)[0]?.();
         await cluster.sleep(random.below(200));
       }
       await cluster.sleep(25_000);
     }
-    isRunning = false;
+    ended.abort();
     await probes;
   }, 1_000_000);
   expect([...errors]).not.toContain('OFFSET_OUT_OF_RANGE');

@@ -1,0 +1,54 @@
+/** Broker 1 has offsets 2 and 3, and the test responds for broker 2. */
+import { must } from '@tidelog/base';
+import { ErrorCode, errorName, Fetch, ListOffsets } from '@tidelog/protocol';
+import { describe, expect, test } from 'vitest';
+import { VirtualBroker } from '../testing/virtual-broker.ts';
+
+async function setUp(change: { leader: number; isr: number[]; eligibleLeaderReplicas?: number[] }) {
+  const virtual = await VirtualBroker.start();
+  const replica = await virtual.createTopic('t');
+  await virtual.append(replica, 'a', 'b', 'c', 'd');
+  replica.applyDeletion({ offset: 2, leaderEpoch: 0 });
+  virtual.standalone.commit({ type: 'partitionChange', topicId: replica.topicId, partitionId: 0, ...change });
+  await virtual.settle();
+  const fetch = async (fetchOffset: number, replicaId = -1): Promise<string> => {
+    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1000 }] }];
+    const { responses } = await virtual.request(Fetch, { replicaId, maxWaitMs: 0, minBytes: 0, topics }, 12);
+    return errorName(must(responses[0]?.partitions[0]).errorCode);
+  };
+  return { virtual, fetch };
+}
+
+describe.each([
+  { leader: 1, isr: [1, 2] },
+  { leader: 1, isr: [1], eligibleLeaderReplicas: [2] },
+  { leader: 2, isr: [1, 2] },
+  { leader: 2, isr: [2] },
+])('with %j', (change) => {
+  test.each([
+    { errorCode: ErrorCode.NONE, offset: 8, expected: 'OFFSET_OUT_OF_RANGE' },
+    { errorCode: ErrorCode.NONE, offset: 9, expected: 'NOT_LEADER_OR_FOLLOWER' },
+    { errorCode: ErrorCode.FENCED_LEADER_EPOCH, offset: -1, expected: 'NOT_LEADER_OR_FOLLOWER' },
+  ])('a fetch of offset 9 depends on the other replica: %j', async ({ expected, ...result }) => {
+    const { virtual, fetch } = await setUp(change);
+    const error = fetch(9);
+    await virtual.settle();
+    await virtual.respond(ListOffsets, { topics: [{ name: 't', partitions: [{ partitionIndex: 0, ...result }] }] });
+    expect(await error).toBe(expected);
+  });
+
+  test('a deleted offset needs no confirmation', async () => {
+    const { fetch } = await setUp(change);
+    expect(await fetch(1)).toBe('OFFSET_OUT_OF_RANGE');
+  });
+});
+
+test('a leader that no replica can replace needs no confirmation', async () => {
+  const { fetch } = await setUp({ leader: 1, isr: [1] });
+  expect(await fetch(9)).toBe('OFFSET_OUT_OF_RANGE');
+});
+
+test("a follower's fetch needs no confirmation", async () => {
+  const { fetch } = await setUp({ leader: 1, isr: [1, 2] });
+  expect(await fetch(9, 2)).toBe('OFFSET_OUT_OF_RANGE');
+});
