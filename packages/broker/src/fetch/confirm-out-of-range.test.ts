@@ -4,7 +4,12 @@ import { ErrorCode, errorName, Fetch, ListOffsets } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
 
-async function setUp(change: { leader: number; isr: number[]; eligibleLeaderReplicas?: number[] }) {
+async function setUp(change: {
+  leader: number;
+  isr: number[];
+  replicas?: number[];
+  eligibleLeaderReplicas?: number[];
+}) {
   const virtual = await VirtualBroker.start();
   const replica = await virtual.createTopic('t');
   await virtual.append(replica, 'a', 'b', 'c', 'd');
@@ -16,7 +21,11 @@ async function setUp(change: { leader: number; isr: number[]; eligibleLeaderRepl
     const { responses } = await virtual.request(Fetch, { replicaId, maxWaitMs: 0, minBytes: 0, topics }, 12);
     return errorName(must(responses[0]?.partitions[0]).errorCode);
   };
-  return { virtual, fetch };
+  const respond = async (result: { errorCode: ErrorCode; offset: number }): Promise<void> => {
+    await virtual.settle();
+    await virtual.respond(ListOffsets, { topics: [{ name: 't', partitions: [{ partitionIndex: 0, ...result }] }] });
+  };
+  return { virtual, replica, fetch, respond };
 }
 
 describe.each([
@@ -30,17 +39,37 @@ describe.each([
     { errorCode: ErrorCode.NONE, offset: 9, expected: 'NOT_LEADER_OR_FOLLOWER' },
     { errorCode: ErrorCode.FENCED_LEADER_EPOCH, offset: -1, expected: 'NOT_LEADER_OR_FOLLOWER' },
   ])('a fetch of offset 9 depends on the other replica: %j', async ({ expected, ...result }) => {
-    const { virtual, fetch } = await setUp(change);
+    const { fetch, respond } = await setUp(change);
     const error = fetch(9);
-    await virtual.settle();
-    await virtual.respond(ListOffsets, { topics: [{ name: 't', partitions: [{ partitionIndex: 0, ...result }] }] });
+    await respond(result);
     expect(await error).toBe(expected);
+  });
+
+  test('while the other replica is fenced, a leader waits and a follower sends the consumer away', async () => {
+    const { virtual, fetch } = await setUp(change);
+    virtual.standalone.register(2, [], { fenced: true });
+    expect(await fetch(9)).toBe(change.leader === 1 ? 'NONE' : 'NOT_LEADER_OR_FOLLOWER');
   });
 
   test('a deleted offset needs no confirmation', async () => {
     const { fetch } = await setUp(change);
     expect(await fetch(1)).toBe('OFFSET_OUT_OF_RANGE');
   });
+});
+
+test('a follower whose addition to the ISR is pending must confirm too', async () => {
+  const { replica, fetch, respond } = await setUp({ leader: 1, isr: [1] });
+  const isr = [1, 2].map((brokerId) => ({ brokerId, brokerEpoch: -1 }));
+  must(replica.core.leader).inSync.propose({ before: [1], isr, leaderEpoch: 1, partitionEpoch: 1, recovering: false });
+  const error = fetch(9);
+  await respond({ errorCode: ErrorCode.FENCED_LEADER_EPOCH, offset: -1 });
+  expect(await error).toBe('NOT_LEADER_OR_FOLLOWER');
+});
+
+test('a follower does not rely on its view of the ISR', async () => {
+  const { virtual, fetch } = await setUp({ leader: 2, isr: [1, 2], replicas: [1, 2, 3] });
+  virtual.standalone.register(3, [], { fenced: true });
+  expect(await fetch(9)).toBe('NOT_LEADER_OR_FOLLOWER');
 });
 
 test('a leader that no replica can replace needs no confirmation', async () => {

@@ -32,7 +32,7 @@ export class OutOfRangeLog {
     const logStarts = this.#fetchedLogStarts.get(context.connectionId) ?? this.#track(context);
     const existed = position.fetchOffset >= (logStarts.get(replica) ?? Infinity);
     logStarts.set(replica, logStartOffset);
-    if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || result.beyondEndOf !== undefined) return;
+    if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || result.unconfirmed !== undefined) return;
     const { fetchOffset } = position;
     const records = fetchOffset < 0 ? 0 : Math.max(0, logStartOffset - fetchOffset);
     // A single offset can be a transaction marker.
