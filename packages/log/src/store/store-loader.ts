@@ -37,6 +37,11 @@ export interface OpenLog {
 
 export interface LoadedDirectory {
   readonly loaded: readonly OpenLog[];
+  /**
+   * The empty directories of deleted logs that the checkpoints still list. The caller must remove them only after it
+   * has saved the checkpoints, or the next startup would report those logs as lost.
+   */
+  readonly emptied: readonly string[];
   /** The directories of moves that the previous process did not finish. */
   readonly moves: readonly MoveDirectory[];
 }
@@ -48,14 +53,18 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
   const clean = facts.cleanBrokerEpoch !== undefined;
   const found: TopicPartition[] = [];
   const missing = namesIn(facts);
+  const emptied: string[] = [];
   const names = disk.list(health.path);
   for (const name of names) {
     const log = parsePartitionDirectory(name);
     missing.delete(name);
     if (log !== undefined) found.push(log);
     else if (isDeletedDirectory(name)) {
-      missing.delete(name.slice(0, name.lastIndexOf('.')));
-      await disk.removeDirectoryAsync(`${health.path}/${name}`);
+      const path = `${health.path}/${name}`;
+      const isListed = missing.delete(name.slice(0, name.lastIndexOf('.')));
+      if (isListed) emptied.push(path);
+      const contents = isListed ? disk.list(path).map((file) => `${path}/${file}`) : [path];
+      for (const one of contents) await disk.removeDirectoryAsync(one);
     }
   }
   for (const name of missing) noteLoss(load, name);
@@ -76,7 +85,7 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     await Promise.allSettled(loading);
     throw error;
   });
-  return { loaded, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
+  return { loaded, emptied, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
 }
 
 /** Returns the topic ID in a log's directory, unless its file is missing or corrupt. Throws DiskError. */
