@@ -5,6 +5,7 @@
  * takes for the leader. That broker may have been replaced without knowing it, and lack committed records. A successor
  * comes from the ISR or the ELR, so the error stands only if all of those replicas report the same leader epoch and a
  * log that ends before the offset. Otherwise the consumer gets NOT_LEADER_OR_FOLLOWER, and retries.
+ * See `unconfirmedOffset` for followers, and for a replica that is fenced.
  */
 import type { Millis, TopicPartition } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
