@@ -1,6 +1,6 @@
 /** Broker 1 has offsets 2 and 3, and the test responds for broker 2. */
 import { must } from '@tidelog/base';
-import { ErrorCode, errorName, Fetch, ListOffsets } from '@tidelog/protocol';
+import { ErrorCode, errorName, Fetch, ListOffsets, Metadata } from '@tidelog/protocol';
 import { describe, expect, test } from 'vitest';
 import { VirtualBroker } from '../testing/virtual-broker.ts';
 
@@ -25,7 +25,11 @@ async function setUp(change: {
     await virtual.settle();
     await virtual.respond(ListOffsets, { topics: [{ name: 't', partitions: [{ partitionIndex: 0, ...result }] }] });
   };
-  return { virtual, replica, fetch, respond };
+  const reportReplicas = (replicaNodes: number[]): Promise<void> => {
+    const partitions = [{ errorCode: 0, partitionIndex: 0, leaderId: 2, replicaNodes, isrNodes: replicaNodes }];
+    return virtual.respond(Metadata, { brokers: [], topics: [{ errorCode: 0, name: 't', partitions }] });
+  };
+  return { virtual, replica, fetch, respond, reportReplicas };
 }
 
 describe.each([
@@ -39,9 +43,10 @@ describe.each([
     { errorCode: ErrorCode.NONE, offset: 9, expected: 'NOT_LEADER_OR_FOLLOWER' },
     { errorCode: ErrorCode.FENCED_LEADER_EPOCH, offset: -1, expected: 'NOT_LEADER_OR_FOLLOWER' },
   ])('a fetch of offset 9 depends on the other replica: %j', async ({ expected, ...result }) => {
-    const { fetch, respond } = await setUp(change);
+    const { fetch, respond, reportReplicas } = await setUp(change);
     const error = fetch(9);
     await respond(result);
+    if (change.leader === 2 && expected === 'OFFSET_OUT_OF_RANGE') await reportReplicas([1, 2]);
     expect(await error).toBe(expected);
   });
 
@@ -70,6 +75,14 @@ test('a follower does not rely on its view of the ISR', async () => {
   const { virtual, fetch } = await setUp({ leader: 2, isr: [1, 2], replicas: [1, 2, 3] });
   virtual.standalone.register(3, [], { fenced: true });
   expect(await fetch(9)).toBe('NOT_LEADER_OR_FOLLOWER');
+});
+
+test('a follower does not rely on its view of the assignment', async () => {
+  const { fetch, respond, reportReplicas } = await setUp({ leader: 2, isr: [1, 2] });
+  const error = fetch(9);
+  await respond({ errorCode: ErrorCode.NONE, offset: 8 });
+  await reportReplicas([1, 2, 3]);
+  expect(await error).toBe('NOT_LEADER_OR_FOLLOWER');
 });
 
 test('a leader that no replica can replace needs no confirmation', async () => {

@@ -5,12 +5,14 @@
  * takes for the leader. That broker may have been replaced without knowing it, and lack committed records. A successor
  * comes from the ISR or the ELR, so the error stands only if all of those replicas report the same leader epoch and a
  * log that ends before the offset. Otherwise the consumer gets NOT_LEADER_OR_FOLLOWER, and retries.
- * See `unconfirmedOffset` for followers, and for a replica that is fenced.
+ *
+ * A follower does not know the current ISR, so it needs the confirmation of all replicas. It can also have missed a
+ * reassignment, which does not always change the leader epoch, so the leader must confirm the assignment too.
  */
-import type { Millis, TopicPartition } from '@tidelog/base';
+import { zeroUuid, type Millis, type TopicPartition } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
-import type { PeerConnections, RequestContext } from '@tidelog/net';
-import { ErrorCode, IsolationLevel, ListOffsets } from '@tidelog/protocol';
+import type { PeerConnection, PeerConnections, RequestContext } from '@tidelog/net';
+import { ErrorCode, IsolationLevel, ListOffsets, Metadata } from '@tidelog/protocol';
 import type { FetchResponse } from './fetch-response.ts';
 import type { OutOfRangeLog } from './out-of-range-log.ts';
 import type { UnconfirmedOffset } from './unconfirmed-offset.ts';
@@ -61,23 +63,43 @@ export class OutOfRangeConfirmer {
     const rejected = new Set<string>();
     const requests = Array.from(new Set(offsets.flatMap(({ brokerIds }) => brokerIds)), async (brokerId) => {
       const hosted = offsets.filter(({ brokerIds }) => brokerIds.includes(brokerId));
-      const ends = await logEndsOf(this.#peers, brokerId, hosted).catch(() => undefined);
-      for (const offset of hosted) {
-        const name = partitionName(offset);
-        if ((ends?.get(name) ?? Infinity) >= offset.fetchOffset) rejected.add(name);
-      }
+      const peer = this.#peers.to(brokerId, 'out-of-range');
+      const confirmed = new Set(await confirmedBy(peer, brokerId, hosted).catch(() => []));
+      for (const offset of hosted) if (!confirmed.has(offset)) rejected.add(partitionName(offset));
     });
     await Promise.all(requests);
     return rejected;
   }
 }
 
-/** Omits the partitions for which the broker returns an error, such as FENCED_LEADER_EPOCH. */
-async function logEndsOf(
-  peers: PeerConnections,
+async function confirmedBy(
+  peer: PeerConnection,
   brokerId: number,
   offsets: UnconfirmedOffset[],
-): Promise<Map<string, number>> {
+): Promise<UnconfirmedOffset[]> {
+  const ends = await logEndsOf(peer, offsets);
+  const beyondEnd = offsets.filter((offset) => (ends.get(partitionName(offset)) ?? Infinity) < offset.fetchOffset);
+  const led = beyondEnd.filter(({ leaderId }) => leaderId === brokerId);
+  const assignments = await assignmentsOf(peer, led);
+  const isAssignmentKnown = (offset: UnconfirmedOffset): boolean =>
+    assignments.get(partitionName(offset))?.every((id) => offset.replicas.includes(id)) ?? false;
+  return beyondEnd.filter((offset) => offset.leaderId !== brokerId || isAssignmentKnown(offset));
+}
+
+async function assignmentsOf(peer: PeerConnection, offsets: TopicPartition[]): Promise<Map<string, readonly number[]>> {
+  const assignments = new Map<string, readonly number[]>();
+  if (offsets.length === 0) return assignments;
+  const topics = Array.from(new Set(offsets.map(({ topic }) => topic)), (name) => ({ name, topicId: zeroUuid }));
+  const response = await peer.send(Metadata, { topics, allowAutoTopicCreation: false }, { totalTimeoutMs });
+  for (const { name, partitions } of response.topics) {
+    for (const { partitionIndex: partition, replicaNodes } of partitions)
+      assignments.set(partitionName({ topic: name ?? '', partition }), replicaNodes);
+  }
+  return assignments;
+}
+
+/** Omits the partitions for which the broker returns an error, such as FENCED_LEADER_EPOCH. */
+async function logEndsOf(peer: PeerConnection, offsets: UnconfirmedOffset[]): Promise<Map<string, number>> {
   const ends = new Map<string, number>();
   for (let at = 0; at < offsets.length; at += partitionsPerRequest) {
     const byTopic = Map.groupBy(offsets.slice(at, at + partitionsPerRequest), ({ topic }) => topic);
@@ -88,7 +110,7 @@ async function logEndsOf(
       }),
     }));
     const request = { replicaId: debugConsumer, isolationLevel: IsolationLevel.READ_UNCOMMITTED, topics };
-    const response = await peers.to(brokerId, 'out-of-range').send(ListOffsets, request, { totalTimeoutMs });
+    const response = await peer.send(ListOffsets, request, { totalTimeoutMs });
     for (const { name: topic, partitions } of response.topics) {
       for (const { partitionIndex: partition, errorCode, offset } of partitions)
         if (errorCode === ErrorCode.NONE) ends.set(partitionName({ topic, partition }), offset);

@@ -1,3 +1,4 @@
+import { must } from '@tidelog/base';
 import type { Kafka } from '@tidelog/client';
 import { ErrorCode, Fetch } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -98,5 +99,31 @@ test('a consumer keeps a position that the log reaches during the confirmation',
     await cluster.sleep(10_000);
     await reader.producer().send('orders', { value: 'third' });
     expect((await first).value).toMatchObject({ offset: 2 });
+  });
+});
+
+test('a consumer and the leader both report a reset that waits for a fenced replica', async () => {
+  const lines: string[] = [];
+  const cluster = new LinkedCluster(3, {}, { dedicatedControllers: true, hosts: false });
+  cluster.onLine = (line) => lines.push(JSON.stringify(line));
+  const reader = cluster.client('reader', { brokers: ['n1:9092'] });
+  const follower = must(cluster.sim.nodes[1]);
+  await cluster.run(async () => {
+    await cluster.sleep(5000);
+    await reader.admin.createTopics({ orders: { assignment: [[1, 2]], config: { 'min.insync.replicas': '2' } } });
+    await reader.producer().send('orders', { value: 'first' });
+    follower.pause();
+    await cluster.sleep(20_000);
+    const atEnd = readFrom(reader, 1).consumer;
+    const { consumer, first } = readFrom(reader, 9);
+    await cluster.sleep(90_000);
+    expect(atEnd.health().problems).toEqual([]);
+    expect(consumer.health().problems).toEqual([
+      expect.stringContaining('9 in orders-0 is above the high watermark 1'),
+    ]);
+    expect(lines.filter((line) => line.includes('reset waits for broker 2'))).toHaveLength(2);
+    follower.resume();
+    expect((await first).value).toMatchObject({ offset: 0 });
+    expect(consumer.health().problems).toEqual([]);
   });
 });

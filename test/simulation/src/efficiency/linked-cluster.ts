@@ -16,6 +16,8 @@ export interface LinkShape {
 
 export class LinkedCluster {
   readonly sim: SimCluster;
+  /** Receives the log lines of all nodes. */
+  onLine: SimCluster['onLine'] | undefined;
   readonly #random = new SeededRandom(1);
   readonly #owner = createOwner(100);
 
@@ -24,7 +26,8 @@ export class LinkedCluster {
     const random = this.#random;
     const replication = { brokers, replicationFactor: brokers, minInsyncReplicas: Math.min(brokers, 2) };
     const picked = { ...pickSettings(random), ...withoutOptionalFeatures, flushBeforeAck: false, ...layout };
-    this.sim = new SimCluster({ random, settings: { ...picked, ...replication, overrides }, onLine: () => undefined });
+    const settings = { ...picked, ...replication, overrides };
+    this.sim = new SimCluster({ random, settings, onLine: (line) => this.onLine?.(line) });
     for (const node of this.sim.allNodes) node.start();
   }
 

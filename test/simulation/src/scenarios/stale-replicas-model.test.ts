@@ -1,7 +1,7 @@
 /**
- * Generates network partitions and pauses while records are committed. A client without leader epochs, such as kafkajs,
- * fetches from the leader that any broker names, and resets its position after OFFSET_OUT_OF_RANGE. That leader must
- * therefore never report a committed offset as out of range, however stale its own metadata is.
+ * Generates network partitions, pauses and reassignments while records are committed. A client without leader epochs,
+ * such as kafkajs, can take any replica for the leader, and resets its position after OFFSET_OUT_OF_RANGE. No replica
+ * may therefore report a committed offset as out of range, however stale its own metadata is.
  */
 import { modelSeeds, must, SeededRandom } from '@tidelog/base';
 import { routeTo, type Kafka } from '@tidelog/client';
@@ -11,58 +11,79 @@ import { LinkedCluster } from '../efficiency/linked-cluster.ts';
 import { oneOf } from '../random-choice.ts';
 
 const replicas = [1, 2, 3, 4];
+/** A broker that has no replica and no fault. */
+const observerId = 5;
 const rounds = 4;
 const once = { totalTimeoutMs: 30_000 };
 
-async function leaderNamedBy({ cluster }: Kafka, brokerId: number) {
+async function stateIn({ cluster }: Kafka, brokerId: number) {
   const request = { topics: [{ name: 'orders' }] };
   const { topics } = await cluster.requestOnce(routeTo.broker(brokerId), Metadata, request, once);
-  return { topicId: topics[0]?.topicId, leaderId: topics[0]?.partitions[0]?.leaderId ?? -1 };
+  const { leaderId = -1, isrNodes = [] } = topics[0]?.partitions[0] ?? {};
+  return { topicId: topics[0]?.topicId, leaderId, isrNodes };
 }
 
-/** Returns the error of a fetch from the leader that `brokerId` names. */
-async function fetchVia(kafka: Kafka, brokerId: number, fetchOffset: number): Promise<string> {
-  const { topicId, leaderId } = await leaderNamedBy(kafka, brokerId);
+async function errorOfFetch(kafka: Kafka, brokerId: number, fetchOffset: number): Promise<string> {
+  const { topicId } = await stateIn(kafka, brokerId);
   const partitions = [{ partition: 0, currentLeaderEpoch: -1, fetchOffset, partitionMaxBytes: 1000 }];
   const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic: 'orders', topicId, partitions }] };
-  const { responses } = await kafka.cluster.requestOnce(routeTo.broker(leaderId), Fetch, request, once);
+  const { responses } = await kafka.cluster.requestOnce(routeTo.broker(brokerId), Fetch, request, once);
   return errorName(responses[0]?.partitions[0]?.errorCode ?? 0);
 }
 
-/** Separates the leader, and maybe a follower, from the other nodes. Returns them and the steps of the repair. */
-function injectFault({ sim }: LinkedCluster, random: SeededRandom, leaderId: number) {
-  const others = replicas.filter((id) => id !== leaderId);
-  const ids = random.next() < 0.7 ? [leaderId, oneOf(random, others)] : [leaderId];
-  const victims = sim.nodes.filter(({ id }) => ids.includes(id));
-  if (random.next() < 0.3) {
-    for (const node of victims) node.pause();
-    return { ids, repairs: victims.map((node) => () => node.resume()) };
-  }
-  const areLinked = random.next() < 0.5;
-  const links = victims.flatMap((victim) =>
-    sim.allNodes
-      .filter((other) => other !== victim && !(areLinked && victims.includes(other)))
-      .flatMap(({ hostName }) => [
-        sim.network.link(victim.hostName, hostName),
-        sim.network.link(hostName, victim.hostName),
-      ]),
-  );
+/** Cuts the links between some nodes and all nodes that are not `spared`. Returns the steps of the repair. */
+function cut({ sim }: LinkedCluster, ids: number[], spared: number[]) {
+  const links = sim.allNodes
+    .filter(({ id }) => ids.includes(id))
+    .flatMap((victim) =>
+      sim.allNodes
+        .filter((other) => other !== victim && !spared.includes(other.id))
+        .flatMap(({ hostName }) => [
+          sim.network.link(victim.hostName, hostName),
+          sim.network.link(hostName, victim.hostName),
+        ]),
+    );
   for (const link of links) link.cut();
-  return { ids, repairs: links.map((link) => () => link.heal()) };
+  return links.map((link) => () => link.heal());
+}
+
+/** Separates the leader, and maybe a follower, from the other nodes. Returns them and the steps of the repair. */
+async function injectFault(cluster: LinkedCluster, kafka: Kafka, random: SeededRandom) {
+  const { leaderId } = await stateIn(kafka, observerId);
+  const others = replicas.filter((id) => id !== leaderId);
+  const followerId = oneOf(random, others);
+  const ids = random.next() < 0.7 ? [leaderId, followerId] : [leaderId];
+  const spared = random.next() < 0.6 ? ids : [];
+  const repairs: (() => void)[] = [];
+  const reassign = async (target: number[], isDone: (isr: number[]) => boolean): Promise<void> => {
+    await kafka.admin.alterPartitionReassignments({ orders: { 0: target } });
+    while (!isDone((await stateIn(kafka, observerId)).isrNodes)) await cluster.sleep(100);
+  };
+  if (random.next() < 0.5) {
+    // The follower misses the reassignment that adds the leader's successors.
+    await reassign([leaderId, followerId], (isr) => isr.length === 2);
+    await cluster.sleep(1000);
+    if (ids.includes(followerId)) repairs.push(...cut(cluster, [followerId], spared));
+    await reassign(replicas, (isr) => replicas.every((id) => ids.includes(id) || isr.includes(id)));
+  }
+  if (random.next() < 0.8) return { ids, repairs: [...repairs, ...cut(cluster, ids, spared)] };
+  const victims = cluster.sim.nodes.filter(({ id }) => ids.includes(id));
+  for (const node of victims) node.pause();
+  return { ids, repairs: [...repairs, ...victims.map((node) => () => node.resume())] };
 }
 
 test.each(modelSeeds(4))('no stale replica makes a consumer reset its position: seed %i', async (seed) => {
   const random = new SeededRandom(seed);
   const settings = { 'self.healing.enable': String(seed % 2 === 0) };
   const cluster = new LinkedCluster(5, settings, { dedicatedControllers: true, hosts: false });
-  const kafka = cluster.client('admin');
+  const kafka = cluster.client('admin', { brokers: [`n${observerId}:9092`] });
   const errors = new Set<string>();
   let committedEnd = 0;
   const ended = new AbortController();
   const probe = async (brokerId: number): Promise<void> => {
     const reader = cluster.client(`reader-${brokerId}`);
     while (!ended.signal.aborted) {
-      errors.add(await fetchVia(reader, brokerId, committedEnd).catch(() => 'no response'));
+      errors.add(await errorOfFetch(reader, brokerId, committedEnd).catch(() => 'no response'));
       await cluster.sleep(100);
     }
   };
@@ -73,9 +94,9 @@ test.each(modelSeeds(4))('no stale replica makes a consumer reset its position: 
     await kafka.producer().send('orders', { value: 'first' });
     const probes = Promise.all(replicas.map(probe));
     for (let round = 0; round < rounds; round++) {
-      const { ids, repairs } = injectFault(cluster, random, (await leaderNamedBy(kafka, 5)).leaderId);
+      const { ids, repairs } = await injectFault(cluster, kafka, random);
       const healthyId = must(replicas.find((id) => !ids.includes(id)));
-      while ([-1, ...ids].includes((await leaderNamedBy(kafka, healthyId)).leaderId)) await cluster.sleep(100);
+      while ([-1, ...ids].includes((await stateIn(kafka, healthyId)).leaderId)) await cluster.sleep(100);
       // The stale replicas may or may not have noticed the fault when the new leader commits.
       await cluster.sleep(oneOf(random, [0, 0, random.below(15_000)]));
       await using writer = cluster.client('writer', { brokers: [`n${healthyId}:9092`] });

@@ -13,6 +13,7 @@ export class FetchState {
   #progressAt: Millis = -Infinity;
   #failure: { readonly since: Millis; readonly reason: string } | undefined;
   #blockedSince: Millis | undefined;
+  #beyondEndSince: Millis | undefined;
 
   constructor(now: Millis) {
     this.#lastResponseAt = now;
@@ -71,6 +72,11 @@ export class FetchState {
     return this.#lastResponseAt - (this.#blockedSince ?? this.#lastResponseAt);
   }
 
+  /** How long the position had been above the high watermark without an error, as of the last response. */
+  get beyondEndMs(): Millis {
+    return this.#lastResponseAt - (this.#beyondEndSince ?? this.#lastResponseAt);
+  }
+
   isBackingOff(now: Millis): boolean {
     return this.#backoffUntil > now;
   }
@@ -100,11 +106,12 @@ export class FetchState {
    * Updates `lastResponseAt` after a fetch, unless the partition is backing off after an error or has never appeared in
    * a response.
    */
-  onResponse(now: Millis): void {
+  onResponse(now: Millis, position = 0): void {
     if (this.#endOffset === undefined || this.isBackingOff(now)) return;
     this.#lastResponseAt = now;
     this.#failure = undefined;
     if (this.#endOffset < this.#highWatermark) this.#blockedSince ??= now;
+    this.#beyondEndSince = position > this.#highWatermark ? (this.#beyondEndSince ?? now) : undefined;
   }
 
   onProgress(now: Millis): void {
