@@ -3,10 +3,10 @@
  * rename that fails for lack of disk space or file descriptors is retried. Until it succeeds, a new log with the same
  * name cannot create its files there, but the other logs in the directory keep working.
  */
-import { DiskError, must, sleep } from '@tidelog/base';
+import { DiskError, must, sleep, type Disk } from '@tidelog/base';
 import type { CleanPoints } from '../compaction/clean-points.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { asOffline } from './directory-files.ts';
+import { asOffline, emptyDirectory } from './directory-files.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogState } from '../partition/log-state.ts';
 
@@ -73,6 +73,8 @@ export class LogRemover {
     const vacated = formerDirectory === undefined ? [] : [this.whenNameIsFree(formerDirectory, name)];
     const rename = async (): Promise<void> => {
       await Promise.allSettled([state.files.settled(), ...vacated]);
+      // The new name explains the log's absence only in this directory, and the log may just have moved here.
+      for (const other of this.#directories) if (other !== directory) await this.#dropEntries(other, name);
       if (state.hasDirectory) await this.#retry(directory, () => disk.renameAsync(state.pathOnDisk, path));
       this.#pending.delete(pending);
       directory.staleCheckpointEntries.add(name);
@@ -96,18 +98,26 @@ export class LogRemover {
     return this.#freeName(directory, name, () => this.#retry(directory, rename));
   }
 
-  /** Removes a deleted log's directory in the background. After a failure, the next startup removes it. */
+  /** Removes a directory in the background. After a failure, the next startup removes it. */
   remove(path: string): void {
-    const { world, logger } = this.#context;
-    const parent = path.slice(0, path.lastIndexOf('/'));
-    const { removals } = must(this.#directories.find((directory) => directory.path === parent));
-    void removals.run(async () => {
-      try {
-        await world.disk.removeDirectoryAsync(path);
-      } catch (error) {
-        logger.warn({ path, error: String(error) }, 'failed to remove the directory of a deleted log');
+    void this.#erase(path, (disk) => disk.removeDirectoryAsync(path));
+  }
+
+  /**
+   * Removes the `-delete` directory of a log once the checkpoints have dropped the log, which would otherwise count as
+   * lost after a crash. If they cannot be saved, it removes only the files for now, because the disk may be full.
+   */
+  async removeDeleted(directory: DirectoryHealth, name: string, path: string): Promise<void> {
+    if (await this.#dropEntries(directory, name)) return this.remove(path);
+    if (this.#closed || directory.offline !== undefined) return;
+    await this.#erase(path, (disk) => emptyDirectory(disk, path));
+    const retry = async (): Promise<void> => {
+      while (!this.#closed && directory.offline === undefined) {
+        if (await this.#dropEntries(directory, name)) return this.remove(path);
+        await sleep(this.#context.world, retryMs);
       }
-    });
+    };
+    void retry();
   }
 
   /** Stops retrying, and resolves when all queued renames and removals have finished. */
@@ -115,6 +125,27 @@ export class LogRemover {
     this.#closed = true;
     await Promise.allSettled([...this.#pending].map(({ done }) => done));
     for (const { removals } of this.#directories) await removals.run(() => Promise.resolve());
+  }
+
+  #erase(path: string, erase: (disk: Disk) => Promise<void>): Promise<void> {
+    const { world, logger } = this.#context;
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    const { removals } = must(this.#directories.find((directory) => directory.path === parent));
+    return removals.run(async () => {
+      try {
+        await erase(world.disk);
+      } catch (error) {
+        logger.warn({ path, error: String(error) }, 'failed to remove the directory of a deleted log');
+      }
+    });
+  }
+
+  /** Returns false if the checkpoints may still list a removed log. The periodic write logs a failure. */
+  async #dropEntries(directory: DirectoryHealth, name: string): Promise<boolean> {
+    const { staleCheckpointEntries: stale, offline } = directory;
+    if (stale.has(name) && !this.#closed && offline === undefined)
+      await Promise.allSettled([directory.saveCheckpoints?.()]);
+    return !stale.has(name);
   }
 
   /** Runs `rename` after the earlier renames of this name. The name is not free until it has succeeded. */

@@ -45,24 +45,6 @@ test('a crash at any step of a deletion does not make the log count as lost', ()
     return isInterrupted;
   }));
 
-test('a crash at any step of a deletion, and another at any step of the next startup, report no loss', () =>
-  atEachStep(async (deletionStep) => {
-    let isDeletionInterrupted = false;
-    await atEachStep(async (startupStep) => {
-      const fixture = await filled();
-      const { world } = fixture;
-      isDeletionInterrupted = await world.interrupt(deletionStep, () => fixture.store.delete('t', 0));
-      world.disk.killProcess();
-      const isInterrupted = await world.interrupt(startupStep, () => fixture.openStore());
-      world.disk.killProcess();
-      expect((await fixture.openStore()).logDirs.lostLogs()).toEqual([]);
-      await world.settle();
-      expect(world.disk.list('/data').filter((name) => name.endsWith('-delete'))).toEqual([]);
-      return isInterrupted;
-    });
-    return isDeletionInterrupted;
-  }));
-
 test('a checkpoint waits for the truncation that its offsets reflect', () =>
   atEachStep(async (step) => {
     const fixture = await filled();

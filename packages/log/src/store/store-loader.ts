@@ -7,8 +7,10 @@ import { decodePartitionMetadata } from '../core/recovery/checkpoint-text.ts';
 import type { LogConfig } from '../core/log-config.ts';
 import {
   isDeletedDirectory,
+  originAmong,
   parseMoveDirectory,
   parsePartitionDirectory,
+  parseStrayDirectory,
   partitionDirectoryName,
   partitionMetadataFileName,
   type MoveDirectory,
@@ -19,7 +21,7 @@ import { LogState } from '../partition/log-state.ts';
 import { PartitionLog } from '../partition/partition-log.ts';
 import type { DirectoryHealth } from '../shared/directory-health.ts';
 import type { LogContext } from '../shared/log-context.ts';
-import { namesIn, readIfExists, type DirectoryState } from './directory-files.ts';
+import { emptyDirectory, namesIn, readIfExists, type DirectoryState } from './directory-files.ts';
 
 export interface LoadDirectory {
   readonly context: LogContext;
@@ -37,11 +39,10 @@ export interface OpenLog {
 
 export interface LoadedDirectory {
   readonly loaded: readonly OpenLog[];
-  /**
-   * The empty directories of deleted logs that the checkpoints still list. The caller must remove them only after it
-   * has saved the checkpoints, or the next startup would report those logs as lost.
-   */
-  readonly emptied: readonly string[];
+  /** The empty directories of deleted logs that the checkpoints still list, for `LogRemover.removeDeleted`. */
+  readonly emptied: readonly { readonly name: string; readonly path: string }[];
+  /** The names of the missing logs that are now strays. A crash can precede the checkpoints that drop such a log. */
+  readonly strayed: readonly string[];
   /** The directories of moves that the previous process did not finish. */
   readonly moves: readonly MoveDirectory[];
 }
@@ -53,20 +54,28 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
   const clean = facts.cleanBrokerEpoch !== undefined;
   const found: TopicPartition[] = [];
   const missing = namesIn(facts);
-  const emptied: string[] = [];
   const names = disk.list(health.path);
   for (const name of names) {
     const log = parsePartitionDirectory(name);
     missing.delete(name);
     if (log !== undefined) found.push(log);
-    else if (isDeletedDirectory(name)) {
-      const path = `${health.path}/${name}`;
-      const isListed = missing.delete(name.slice(0, name.lastIndexOf('.')));
-      if (isListed) emptied.push(path);
-      const contents = isListed ? disk.list(path).map((file) => `${path}/${file}`) : [path];
-      for (const one of contents) await disk.removeDirectoryAsync(one);
+  }
+  const emptied: { name: string; path: string }[] = [];
+  for (const directoryName of names.filter(isDeletedDirectory)) {
+    const path = `${health.path}/${directoryName}`;
+    const name = originAmong(missing, directoryName);
+    if (name === undefined) await disk.removeDirectoryAsync(path);
+    else {
+      missing.delete(name);
+      emptied.push({ name, path });
+      await emptyDirectory(disk, path);
     }
   }
+  const strayed = names.flatMap((stray) => {
+    const name = parseStrayDirectory(stray) && originAmong(missing, stray);
+    // A stray directory without a topic ID has only some segments of a log that remained in place.
+    return name !== undefined && readTopicId(context, `${health.path}/${stray}`) !== undefined ? name : [];
+  });
   for (const name of missing) noteLoss(load, name);
   const loaded: OpenLog[] = [];
   const next = found.values();
@@ -85,7 +94,7 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     await Promise.allSettled(loading);
     throw error;
   });
-  return { loaded, emptied, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
+  return { loaded, emptied, strayed, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
 }
 
 /** Returns the topic ID in a log's directory, unless its file is missing or corrupt. Throws DiskError. */

@@ -1,0 +1,108 @@
+/** After a crash, a missing log that the checkpoints list counts as a loss. A removed log must not. */
+import { describe, expect, test } from 'vitest';
+import { LogFixture, topicId } from '../testing/log-fixture.ts';
+import { atEachStep } from '../testing/test-world.ts';
+
+const epoch = 5;
+
+/** Returns a syncing store whose checkpoints list two partitions of the topic. */
+async function filled(topic: string): Promise<LogFixture> {
+  const config = { flushBeforeAck: true, fileDeleteDelayMs: 0 };
+  const fixture = await LogFixture.open({ directories: ['/a', '/b'], config });
+  const { store, world } = fixture;
+  const directory = store.directories()[0]?.directoryId ?? '';
+  for (const partition of [0, 1]) {
+    const log = store.create({ topic, topicId, partition, directory, config: fixture.config });
+    await fixture.put(log, ['synced']);
+    await world.run(log.flush());
+    log.updateHighWatermark(1);
+  }
+  await world.run(store.checkpoint());
+  await world.run(store.syncedEpoch.save(epoch));
+  return fixture;
+}
+
+async function moved(topic: string): Promise<LogFixture> {
+  const fixture = await filled(topic);
+  const { store, world } = fixture;
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  store.moves.onMoved = resolve;
+  store.moves.start();
+  await world.run(store.moves.request({ topic, partition: 0 }, '/b'));
+  await world.run(promise);
+  return fixture;
+}
+
+function kill({ world }: LogFixture): void {
+  world.disk.killProcess();
+  world.forgetSchedule();
+}
+
+/** Returns the epoch that the next process can prove, which is -1 after a loss. */
+async function restart(fixture: LogFixture): Promise<number> {
+  kill(fixture);
+  const { syncedEpoch } = await fixture.openStore();
+  await fixture.world.settle();
+  return syncedEpoch.previous;
+}
+
+function deletedDirectories({ world }: LogFixture): string[] {
+  const paths = ['/a', '/b'].flatMap((parent) => world.disk.list(parent).map((name) => `${parent}/${name}`));
+  return paths.filter((path) => path.endsWith('-delete'));
+}
+
+describe.each([
+  { name: 'a log', topic: 't', create: filled },
+  { name: 'a log with the longest name', topic: 'a'.repeat(249), create: filled },
+  { name: 'a log that has just moved', topic: 't', create: moved },
+])('$name', ({ topic, create }) => {
+  test.each(['delete', 'markStray'] as const)('is not lost after crashes in %s and in the next startup', (remove) =>
+    atEachStep(async (removalStep) => {
+      let isRemovalInterrupted = false;
+      await atEachStep(async (startupStep) => {
+        const fixture = await create(topic);
+        const { world, store } = fixture;
+        isRemovalInterrupted = await world.interrupt(removalStep, () => store[remove](topic, 0));
+        kill(fixture);
+        const isInterrupted = await world.interrupt(startupStep, () => fixture.openStore());
+        expect(await restart(fixture)).toBe(epoch);
+        expect(deletedDirectories(fixture)).toEqual([]);
+        return isInterrupted;
+      });
+      return isRemovalInterrupted;
+    }),
+  );
+
+  test.each(['delete', 'markStray'] as const)(
+    'does not hide the loss of another partition after %s',
+    async (remove) => {
+      const fixture = await create(topic);
+      await fixture.world.run<unknown>(fixture.store[remove](topic, 0));
+      kill(fixture);
+      await fixture.world.run(fixture.world.disk.removeDirectoryAsync(`/a/${topic}-1`));
+      expect(await restart(fixture)).toBe(-1);
+    },
+  );
+});
+
+test.each([0, 1, 2])('a deletion frees a disk that rejects the checkpoints, with %i crashes', async (crashes) => {
+  const fixture = await filled('t');
+  const { world } = fixture;
+  world.disk.fault = (operation, path) => (operation === 'write' && path.endsWith('.next') ? 'ENOSPC' : undefined);
+  await world.run(fixture.store.delete('t', 0));
+  await world.advance(5000);
+  for (let crash = 0; crash < crashes; crash++) expect(await restart(fixture)).toBe(epoch);
+  expect(deletedDirectories(fixture).map((path) => world.disk.list(path))).toEqual([[]]);
+  world.disk.fault = undefined;
+  await world.advance(5000);
+  expect(deletedDirectories(fixture)).toEqual([]);
+  expect(await restart(fixture)).toBe(epoch);
+});
+
+test('stray segments do not hide the loss of their log', async () => {
+  const fixture = await filled('t');
+  kill(fixture);
+  fixture.world.disk.makeDirectory('/a/t-0.id-stray');
+  await fixture.world.run(fixture.world.disk.removeDirectoryAsync('/a/t-0'));
+  expect(await restart(fixture)).toBe(-1);
+});
