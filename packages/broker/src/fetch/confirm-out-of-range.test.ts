@@ -25,8 +25,8 @@ async function setUp(change: {
     await virtual.settle();
     await virtual.respond(ListOffsets, { topics: [{ name: 't', partitions: [{ partitionIndex: 0, ...result }] }] });
   };
-  const reportReplicas = (replicaNodes: number[]): Promise<void> => {
-    const partitions = [{ errorCode: 0, partitionIndex: 0, leaderId: 2, replicaNodes, isrNodes: replicaNodes }];
+  const reportReplicas = (replicaNodes: number[], partitionIndex = 0): Promise<void> => {
+    const partitions = [{ errorCode: 0, partitionIndex, leaderId: 2, replicaNodes, isrNodes: replicaNodes }];
     return virtual.respond(Metadata, { brokers: [], topics: [{ errorCode: 0, name: 't', partitions }] });
   };
   return { virtual, replica, fetch, respond, reportReplicas };
@@ -77,11 +77,14 @@ test('a follower does not rely on its view of the ISR', async () => {
   expect(await fetch(9)).toBe('NOT_LEADER_OR_FOLLOWER');
 });
 
-test('a follower does not rely on its view of the assignment', async () => {
+test.each([
+  { replicas: [1, 2, 3], partition: 0 },
+  { replicas: [1, 2], partition: 1 },
+])('a follower needs the leader to confirm its assignment: %j', async ({ replicas, partition }) => {
   const { fetch, respond, reportReplicas } = await setUp({ leader: 2, isr: [1, 2] });
   const error = fetch(9);
   await respond({ errorCode: ErrorCode.NONE, offset: 8 });
-  await reportReplicas([1, 2, 3]);
+  await reportReplicas(replicas, partition);
   expect(await error).toBe('NOT_LEADER_OR_FOLLOWER');
 });
 

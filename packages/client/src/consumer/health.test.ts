@@ -65,3 +65,18 @@ test('reports why the fetches of a stalled partition fail', () => {
     'No fetch response for orders-0 for 20 s (last error: KAFKA_STORAGE_ERROR)',
   ]);
 });
+
+test.each([
+  { leaderEpoch: -1, problems: [expect.stringContaining('9 in orders-0 is above the high watermark 8')] },
+  { leaderEpoch: 3, problems: [] },
+])('reports a position that stays above the high watermark unless it was validated: $leaderEpoch', (expected) => {
+  const buffer = new PartitionBuffer(topic('orders', { value: string }), 0, 0);
+  buffer.seek(9, expected.leaderEpoch);
+  const fetchAt = (now: number, highWatermark: number): string[] => {
+    buffer.fetch.onEndOffset(highWatermark);
+    buffer.fetch.onResponse(now, buffer.position);
+    return problemsOf({ ...fine, now, buffers: [buffer] });
+  };
+  expect([fetchAt(0, 8), fetchAt(9000, 9), fetchAt(10_000, 8), fetchAt(20_000, 8)].flat()).toEqual([]);
+  expect(fetchAt(21_000, 8)).toEqual(expected.problems);
+});

@@ -42,14 +42,15 @@ export function problemsOf(inputs: HealthInputs): string[] {
       problems.push(`No response from the coordinator of group ${group.id} for ${secondsSince(lastResponseAt)} s`);
   }
   for (const name of missing) problems.push(`Topic ${name} does not exist; waiting for it to be created`);
-  for (const { name, fetch, position = 0, isReadable, bufferedBytes } of buffers) {
+  for (const { name, fetch, position = 0, positionEpoch, isReadable, bufferedBytes } of buffers) {
     const { lastResponseAt, highWatermark } = fetch;
     // A partition that is paused or has buffered records is not expected to be fetching.
     if (!isReadable || bufferedBytes > 0) continue;
     if (now - fetch.lastProgressAt > unresponsiveAfterMs + maxFetchWaitMs) {
       const cause = fetch.failure === undefined ? '' : ` (last error: ${fetch.failure.reason})`;
       problems.push(`No fetch response for ${name} for ${secondsSince(lastResponseAt)} s${cause}`);
-    } else if (position > highWatermark && fetch.beyondEndMs > unresponsiveAfterMs) {
+    } else if (positionEpoch < 0 && position > highWatermark && fetch.beyondEndMs > unresponsiveAfterMs) {
+      // The leader has validated a position with an epoch (KIP-320), so in that case only its high watermark lags.
       const where = `The position ${position} in ${name} is above the high watermark ${highWatermark}`;
       problems.push(`${where}: check whether a replica of the partition is down`);
     }
