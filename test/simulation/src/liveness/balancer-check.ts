@@ -17,10 +17,7 @@ export async function checkBalancer(cluster: SimCluster, admin: Admin): Promise<
   const hasFilledVolume = volumes.some(({ reportedUsage }) => reportedUsage !== undefined);
   if (!hasFilledVolume && !imagesOf(cluster).some(hasWork)) return;
   let status: Status | undefined;
-  const stop = admin.watchBalancer((latest) => {
-    status = latest;
-    if (latest.mode === 'paused') admin.configureBroker(undefined, 'balancer.mode', null);
-  });
+  const stop = admin.watchBalancer((latest) => void (status = latest));
   const awaitRest = async (what: string, isAccepted: (wait: Status['waits'][number]) => boolean): Promise<void> => {
     let busyAt = cluster.scheduler.now;
     const isAtRest = (): boolean => {
@@ -43,6 +40,15 @@ export async function checkBalancer(cluster: SimCluster, admin: Admin): Promise<
   stop();
 }
 
+/** The request that ends a pause can be lost, or arrive before the one that begins it. */
+export function resumeBalancer(cluster: SimCluster, admin: Admin): void {
+  if (imagesOf(cluster).some(isPaused)) admin.configureBroker(undefined, 'balancer.mode', null);
+}
+
+function isPaused({ configs }: MetadataImage): boolean {
+  return configs.clusterDefault().has('balancer.mode');
+}
+
 function imagesOf({ upNodes }: SimCluster): MetadataImage[] {
   return upNodes.flatMap(({ node }) => node?.broker?.broker.replicas.image ?? []);
 }
@@ -52,7 +58,7 @@ function hasWork(image: MetadataImage): boolean {
   const hasIntention =
     isRebalanceRequested ||
     drainingBrokers.length + lostBrokers.length + joiningBrokers.length + replicationFactors.length > 0;
-  return hasIntention || hasMove(image) || image.configs.clusterDefault().has('balancer.mode');
+  return hasIntention || hasMove(image) || isPaused(image);
 }
 
 function hasMove({ topics }: MetadataImage): boolean {
