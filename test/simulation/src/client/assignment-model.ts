@@ -44,6 +44,8 @@ export class AssignmentModel {
   /** Undefined until the consumer has revealed where it starts. */
   #position: Position | undefined;
   #committed = 0;
+  /** A fetched offset may be older than an acknowledged commit. A commit that was only sent may be rejected. */
+  #hasAcknowledgedCommit = false;
   #lastCommitSent: number | undefined;
   #runningHandlers = 0;
 
@@ -66,7 +68,7 @@ export class AssignmentModel {
   onOffsetFetched(committedOffset: number): void {
     const offset = Math.max(0, committedOffset);
     this.#startOffsets.add(offset);
-    if (this.#lastCommitSent === undefined) this.#committed = offset;
+    if (!this.#hasAcknowledgedCommit) this.#committed = offset;
   }
 
   onCommitSent(offset: number): void {
@@ -74,6 +76,7 @@ export class AssignmentModel {
   }
 
   onCommitted(offset: number): void {
+    this.#hasAcknowledgedCommit = true;
     this.#committed = offset;
   }
 
