@@ -76,6 +76,8 @@ export class SimCluster {
   /** Called whenever a node has finished starting. */
   onUp: (node: SimNode) => void = () => undefined;
   onStart: (node: SimNode) => void = () => undefined;
+  /** Called when the operator removes a node's metadata log, which includes its epoch and vote. */
+  onMetadataRemoved: (node: SimNode) => void = () => undefined;
   /** True once an incident has destroyed the last copy of some records. Until then, no transaction may hang. */
   hasLostRecords = false;
   /** A description of all nodes at the time of the violation. */
@@ -211,8 +213,10 @@ export class SimCluster {
     const mayLag = !node.isVoter || this.emptiedVoters.includes(node);
     if (mayLag && error.message.includes('follows a quorum recovery')) {
       // Follow the instructions in the error message, as an operator would.
-      node.beforeStart = ({ disk }, { metadataLogDir }) =>
-        disk.removeDirectoryAsync(`${metadataLogDir}/__cluster_metadata-0`);
+      node.beforeStart = ({ disk }, { metadataLogDir }) => {
+        this.onMetadataRemoved(node);
+        return disk.removeDirectoryAsync(`${metadataLogDir}/__cluster_metadata-0`);
+      };
       return this.exempt('snapshot after a quorum recovery');
     }
     this.fail(new Violation('healthy node crashed', `node ${node.id}: ${error.stack ?? error.message}`));
