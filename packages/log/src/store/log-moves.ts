@@ -252,7 +252,7 @@ export class LogMoves {
   }
 
   #removeOriginals(name: string): void {
-    for (const path of this.#originals.get(name) ?? []) this.#options.remover.remove(path);
+    for (const path of this.#originals.get(name) ?? []) void this.#options.remover.removeOriginal(name, path);
     this.#originals.delete(name);
   }
 
@@ -292,7 +292,7 @@ export class LogMoves {
     const isWanted = this.#moves.get(state.name) === move;
     if (isWanted) this.#moves.delete(state.name);
     if (move.movedPath === undefined) return isWanted && this.#state === 'closed' ? undefined : this.#discard(move);
-    if (state.status.isClosed) return this.#options.remover.remove(move.movedPath);
+    if (state.status.isClosed) return void this.#options.remover.removeOriginal(state.name, move.movedPath);
     if (state.status.offline === undefined) logger.info(fields, 'moved a log to another log directory');
     else this.#failures.add();
     this.#keepOriginal(state.name, move.movedPath);

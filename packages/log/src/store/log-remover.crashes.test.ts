@@ -1,4 +1,5 @@
 /** After a crash, a missing log that the checkpoints list counts as a loss. A removed log must not. */
+import { DiskError } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { LogFixture, topicId } from '../testing/log-fixture.ts';
 import { atEachStep } from '../testing/test-world.ts';
@@ -33,6 +34,19 @@ async function moved(topic: string): Promise<LogFixture> {
   return fixture;
 }
 
+/** Makes every write of a checkpoint file below `parent` fail. */
+function fillDisk({ world }: LogFixture, parent: string): void {
+  world.disk.fault = (operation, path) =>
+    operation === 'write' && path.startsWith(parent) && path.endsWith('.next') ? 'ENOSPC' : undefined;
+}
+
+/** Returns a store whose log has moved away from a disk that can no longer save its checkpoints. */
+async function movedFromFullDisk(topic: string): Promise<LogFixture> {
+  const fixture = await moved(topic);
+  fillDisk(fixture, '/a');
+  return fixture;
+}
+
 function kill({ world }: LogFixture): void {
   world.disk.killProcess();
   world.forgetSchedule();
@@ -55,6 +69,7 @@ describe.each([
   { name: 'a log', topic: 't', create: filled },
   { name: 'a log with the longest name', topic: 'a'.repeat(249), create: filled },
   { name: 'a log that has just moved', topic: 't', create: moved },
+  { name: 'a log that has just left a full disk', topic: 't', create: movedFromFullDisk },
 ])('$name', ({ topic, create }) => {
   test.each(['delete', 'markStray'] as const)('is not lost after crashes in %s and in the next startup', (remove) =>
     atEachStep(async (removalStep) => {
@@ -66,6 +81,11 @@ describe.each([
         kill(fixture);
         const isInterrupted = await world.interrupt(startupStep, () => fixture.openStore());
         expect(await restart(fixture)).toBe(epoch);
+        // A full disk keeps the empty directory until it has saved its checkpoints.
+        if (world.disk.fault !== undefined) {
+          world.disk.fault = undefined;
+          await world.advance(1000);
+        }
         expect(deletedDirectories(fixture)).toEqual([]);
         return isInterrupted;
       });
@@ -88,7 +108,7 @@ describe.each([
 test.each([0, 1, 2])('a deletion frees a disk that rejects the checkpoints, with %i crashes', async (crashes) => {
   const fixture = await filled('t');
   const { world } = fixture;
-  world.disk.fault = (operation, path) => (operation === 'write' && path.endsWith('.next') ? 'ENOSPC' : undefined);
+  fillDisk(fixture, '/');
   await world.run(fixture.store.delete('t', 0));
   await world.advance(5000);
   for (let crash = 0; crash < crashes; crash++) expect(await restart(fixture)).toBe(epoch);
@@ -105,4 +125,45 @@ test('stray segments do not hide the loss of their log', async () => {
   fixture.world.disk.makeDirectory('/a/t-0.id-stray');
   await fixture.world.run(fixture.world.disk.removeDirectoryAsync('/a/t-0'));
   expect(await restart(fixture)).toBe(-1);
+});
+
+test('an older stray explains the absence of a later log, which is still reported as lost', async () => {
+  const fixture = await filled('t');
+  const { world } = fixture;
+  kill(fixture);
+  world.disk.rename('/a/t-0', '/a/t-0.older-stray');
+  const { logDirs, syncedEpoch } = await fixture.openStore();
+  expect([logDirs.lostLogs(), syncedEpoch.previous]).toEqual([[{ topic: 't', partition: 0, offset: 1 }], epoch]);
+});
+
+test.each([false, true])('the original does not hide the loss of a moved log (removed: %s)', async (isRemoved) => {
+  const fixture = await movedFromFullDisk('t');
+  const { store, world } = fixture;
+  if (isRemoved) store.moves.onAssigned({ topic: 't', partition: 0 }, store.directories()[1]?.directoryId ?? '');
+  await world.settle();
+  expect(deletedDirectories(fixture).map((path) => world.disk.list(path))).toEqual(isRemoved ? [[]] : []);
+  kill(fixture);
+  await world.run(world.disk.removeDirectoryAsync('/b/t-0'));
+  expect(await restart(fixture)).toBe(-1);
+});
+
+test('a full disk that rejects renames is still freed of an original', async () => {
+  const { store, world } = await moved('t');
+  world.disk.renameAsync = (from) => Promise.reject(new DiskError('ENOSPC', from, 'no space left'));
+  store.moves.onAssigned({ topic: 't', partition: 0 }, store.directories()[1]?.directoryId ?? '');
+  await world.settle();
+  expect(world.disk.list('/a').filter((name) => name.startsWith('t-0'))).toEqual([]);
+});
+
+test('a disk that hangs after a log has left it delays neither the deletion nor a new log', async () => {
+  const fixture = await moved('t');
+  const { store, world, config } = fixture;
+  const rename = world.disk.renameAsync.bind(world.disk);
+  world.disk.renameAsync = (from, to) => (from.startsWith('/a/') ? new Promise(() => undefined) : rename(from, to));
+  await world.run(store.delete('t', 0));
+  const directory = store.directories()[1]?.directoryId ?? '';
+  const log = store.create({ topic: 't', topicId, partition: 0, directory, config });
+  await fixture.put(log, ['new']);
+  await world.run(log.flush());
+  expect(world.disk.list('/b/t-0')).toContain('00000000000000000000.log');
 });

@@ -73,8 +73,6 @@ export class LogRemover {
     const vacated = formerDirectory === undefined ? [] : [this.whenNameIsFree(formerDirectory, name)];
     const rename = async (): Promise<void> => {
       await Promise.allSettled([state.files.settled(), ...vacated]);
-      // The new name explains the log's absence only in this directory, and the log may just have moved here.
-      for (const other of this.#directories) if (other !== directory) await this.#dropEntries(other, name);
       if (state.hasDirectory) await this.#retry(directory, () => disk.renameAsync(state.pathOnDisk, path));
       this.#pending.delete(pending);
       directory.staleCheckpointEntries.add(name);
@@ -120,6 +118,19 @@ export class LogRemover {
     void retry();
   }
 
+  /** Removes the `-moved` original of a log like a deleted log, because the checkpoints there may still list it. */
+  async removeOriginal(name: string, path: string): Promise<void> {
+    const directory = this.#parentOf(path);
+    const deleted = path.replace(/-moved$/, '-delete');
+    try {
+      await directory.removals.run(() => this.#context.world.disk.renameAsync(path, deleted));
+    } catch {
+      // A full disk can reject the rename, and then needs the space.
+      return this.remove(path);
+    }
+    await this.removeDeleted(directory, name, deleted);
+  }
+
   /** Stops retrying, and resolves when all queued renames and removals have finished. */
   async close(): Promise<void> {
     this.#closed = true;
@@ -127,11 +138,14 @@ export class LogRemover {
     for (const { removals } of this.#directories) await removals.run(() => Promise.resolve());
   }
 
+  #parentOf(path: string): DirectoryHealth {
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    return must(this.#directories.find((directory) => directory.path === parent));
+  }
+
   #erase(path: string, erase: (disk: Disk) => Promise<void>): Promise<void> {
     const { world, logger } = this.#context;
-    const parent = path.slice(0, path.lastIndexOf('/'));
-    const { removals } = must(this.#directories.find((directory) => directory.path === parent));
-    return removals.run(async () => {
+    return this.#parentOf(path).removals.run(async () => {
       try {
         await erase(world.disk);
       } catch (error) {

@@ -41,8 +41,8 @@ export interface LoadedDirectory {
   readonly loaded: readonly OpenLog[];
   /** The empty directories of deleted logs that the checkpoints still list, for `LogRemover.removeDeleted`. */
   readonly emptied: readonly { readonly name: string; readonly path: string }[];
-  /** The names of the missing logs that are now strays. A crash can precede the checkpoints that drop such a log. */
-  readonly strayed: readonly string[];
+  /** The missing logs that have moved or are now strays. A crash can precede the checkpoints that drop such a log. */
+  readonly renamed: ReadonlySet<string>;
   /** The directories of moves that the previous process did not finish. */
   readonly moves: readonly MoveDirectory[];
 }
@@ -76,6 +76,9 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     // A stray directory without a topic ID has only some segments of a log that remained in place.
     return name !== undefined && readTopicId(context, `${health.path}/${stray}`) !== undefined ? name : [];
   });
+  const moves = names.flatMap((name) => parseMoveDirectory(name) ?? []);
+  const moved = moves.filter(({ kind }) => kind === 'moved').map(partitionDirectoryName);
+  const renamed = new Set([...strayed, ...moved.filter((name) => missing.has(name))]);
   for (const name of missing) noteLoss(load, name);
   const loaded: OpenLog[] = [];
   const next = found.values();
@@ -94,7 +97,7 @@ export async function loadLogs(load: LoadDirectory): Promise<LoadedDirectory> {
     await Promise.allSettled(loading);
     throw error;
   });
-  return { loaded, emptied, strayed, moves: names.flatMap((name) => parseMoveDirectory(name) ?? []) };
+  return { loaded, emptied, renamed, moves };
 }
 
 /** Returns the topic ID in a log's directory, unless its file is missing or corrupt. Throws DiskError. */
