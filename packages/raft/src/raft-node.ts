@@ -130,6 +130,14 @@ export class RaftNode {
   }
 
   /**
+   * Returns a high watermark that the leader has had since the monotonic `time`, or undefined if this node knows none.
+   * It covers every record that was committed at that time, unless the leader has been replaced without noticing it.
+   */
+  highWatermarkSince(time: number): number | undefined {
+    return this.#isSuspended ? undefined : this.#running?.core.highWatermarkSince(time);
+  }
+
+  /**
    * Loads the `quorum-state` file, the log and the snapshots. A sole voter becomes the leader without any timeout.
    * @throws {LogConflictError} If the node stopped earlier because its log conflicts with the leader's.
    */

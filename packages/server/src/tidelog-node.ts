@@ -261,7 +261,7 @@ async function assemble(
   const limits = createRequestLimits(shared);
   const onControllerChange = (listener: () => void): void => void controllerListeners.push(listener);
   const incarnationId = randomUuid(world.random);
-  const backup = startBackup({ ...shared, loader });
+  const backup = startBackup({ ...shared, raft, loader });
   return { ...shared, ...backup, ...limits, raft, loader, authorizer, quotas, onControllerChange, incarnationId };
 }
 

@@ -96,3 +96,18 @@ test('a member that searches for the leader backs off when no peer knows it', ()
   expect(member.receiveFetch({ error: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderId: -1 })).toBe('');
   expect(member.wait(20)).toBe('send fetch epoch=5 10@3 to 2');
 });
+
+test("a follower knows the high watermark since a time only from a later fetch that reaches the leader's epoch", () => {
+  const follower = memberIn('follower');
+  const known = () => [10_000, 10_001].map((time) => follower.core.highWatermarkSince(time));
+  follower.receiveFetch({ highWatermark: 10, batches: [batchAt(10, 5)] });
+  expect(known()).toEqual([undefined, undefined]);
+  follower.sync();
+  follower.wait(1);
+  follower.receiveFetch({ highWatermark: 11 });
+  expect(known()).toEqual([11, undefined]);
+  follower.receiveFetch({ highWatermark: 11 });
+  expect(known()).toEqual([11, 11]);
+  follower.receiveFetch({ highWatermark: 12 });
+  expect(known()).toEqual([undefined, undefined]);
+});

@@ -98,7 +98,11 @@ export function onFetchResponse(member: Member, call: InFlightRequest, response:
   if (call.request.fetchOffset !== member.log.endOffset) return;
   if (response.diverging !== undefined) truncate(member, response);
   else if (response.snapshotId !== undefined) beginTransfer(member, role, response.snapshotId);
-  else appendBatches(member, role, response);
+  else {
+    appendBatches(member, response);
+    role.leaderHighWatermark = response.highWatermark;
+    role.leaderHighWatermarkAt = call.sentAt;
+  }
 }
 
 function truncate(member: Member, { diverging }: FetchResponse): void {
@@ -114,7 +118,7 @@ function truncate(member: Member, { diverging }: FetchResponse): void {
   member.emit({ kind: 'truncate', endOffset: point });
 }
 
-function appendBatches(member: Member, role: Follower, { batches, highWatermark, leaderEpoch }: FetchResponse): void {
+function appendBatches(member: Member, { batches, leaderEpoch }: FetchResponse): void {
   const { log } = member;
   for (const batch of batches) {
     // A batch with a higher epoch than the response was appended by a later leader and must not be accepted.
@@ -133,7 +137,6 @@ function appendBatches(member: Member, role: Follower, { batches, highWatermark,
     }
     member.append(batch);
   }
-  role.leaderHighWatermark = highWatermark;
 }
 
 /** Backs off after fetched records could not be written, so that a full disk does not cause a tight fetch loop. */

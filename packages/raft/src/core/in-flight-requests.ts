@@ -10,6 +10,7 @@ export interface InFlightRequest {
   readonly correlation: number;
   readonly to: PeerAddress;
   readonly request: SentRequest;
+  readonly sentAt: number;
   readonly timeoutAt: number;
 }
 
@@ -42,7 +43,7 @@ export class InFlightRequests {
     timeoutMs: number;
   }): InFlightRequest {
     const correlation = this.#nextCorrelation++;
-    const call: InFlightRequest = { correlation, to, request, timeoutAt: now + timeoutMs };
+    const call: InFlightRequest = { correlation, to, request, sentAt: now, timeoutAt: now + timeoutMs };
     this.#calls.set(correlation, call);
     this.#busy.set(`${request.kind} ${to.nodeId}`, correlation);
     return call;

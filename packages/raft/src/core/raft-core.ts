@@ -29,6 +29,7 @@ import {
   pollUnattached,
 } from './follower.ts';
 import type { InFlightRequest } from './in-flight-requests.ts';
+import { isHighWatermarkKnown } from './leader-progress.ts';
 import { append, handleBeginQuorumEpoch, onBeginQuorumEpochResponse, pollLeader } from './leader.ts';
 import type { LogBatch } from './log-batch.ts';
 import type { LogView } from './log-view.ts';
@@ -88,6 +89,16 @@ export class RaftCore implements Core<RaftInput, RaftEffect> {
 
   get laggingVoters(): LaggingVoter[] {
     return laggingVoters(this.#member);
+  }
+
+  /** See `RaftNode.highWatermarkSince`. */
+  highWatermarkSince(time: number): number | undefined {
+    const { role, log } = this.#member;
+    if (role.role === 'leader') return isHighWatermarkKnown(this.#member, role) ? log.highWatermark : undefined;
+    if (role.role !== 'follower' || role.leaderHighWatermarkAt < time) return undefined;
+    // A new leader's high watermark can be outdated until it has committed a record of its own epoch.
+    const { leaderHighWatermark: offset, epoch } = role;
+    return offset > 0 && offset <= log.endOffset && log.epochs.epochAt(offset - 1) === epoch ? offset : undefined;
   }
 
   get leaderId(): number {

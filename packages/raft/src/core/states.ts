@@ -34,6 +34,8 @@ export interface Follower {
   isLeaderLost: boolean;
   /** The leader's high watermark from the last fetch in which the logs matched, or -1 before the first such fetch. */
   leaderHighWatermark: number;
+  /** The time at which that fetch was sent, so the leader had `leaderHighWatermark` no earlier than this. */
+  leaderHighWatermarkAt: number;
   snapshot: SnapshotTransfer | undefined;
   /** The earliest time for the next UpdateRaftVoter request or auto-join (AddRaftVoter) request. */
   voterUpdateDeadline: number;

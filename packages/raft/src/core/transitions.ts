@@ -59,6 +59,7 @@ export function becomeFollower(
     failures: 0,
     isLeaderLost: false,
     leaderHighWatermark: -1,
+    leaderHighWatermarkAt: -Infinity,
     snapshot: undefined,
     voterUpdateDeadline: now,
     hasUpdatedVoter: false,

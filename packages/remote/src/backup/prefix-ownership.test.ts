@@ -1,5 +1,6 @@
+import { RemoteOwnerState } from '@tidelog/metadata';
 import { expect, test } from 'vitest';
-import { BackupFixture } from '../testing/backup-fixture.ts';
+import { BackupFixture, intervalMs } from '../testing/backup-fixture.ts';
 import { testPartition } from '../testing/segments.ts';
 import { tryClaim } from './claims.ts';
 
@@ -42,3 +43,29 @@ test.for([true, false])(
     expect([ownership.isRecognized, ownership.generation]).toEqual([hasCheckpoint, undefined]);
   },
 );
+
+test.for([
+  { isOwnClaim: true, states: ['checking', 'owner'] },
+  { isOwnClaim: false, states: ['checking', 'foreign'] },
+])('a node stops writing at a later claim, and judges it once it has caught up: %o', async ({ isOwnClaim, states }) => {
+  const fixture = new BackupFixture();
+  const { ownership } = await fixture.claim();
+  const { bucket, world } = fixture;
+  const seen: string[] = [];
+  ownership.onChange(() => seen.push(ownership.status.state));
+  fixture.metadataAsOf = world.clock.monotonic();
+  await tryClaim(bucket, successor, world.random);
+  await fixture.advance(20 * intervalMs);
+  expect([seen, ownership.generation]).toEqual([['checking'], undefined]);
+
+  if (isOwnClaim) {
+    fixture.apply({ type: 'remoteOwner', ...successor, state: RemoteOwnerState.OWNER });
+    ownership.onMetadata(fixture.image);
+  }
+  fixture.metadataAsOf = world.clock.monotonic();
+  await fixture.advance(intervalMs);
+  expect(ownership.status.state).toBe(states.at(-1));
+  // The verdict remains although the node loses the quorum again.
+  await fixture.advance(20 * intervalMs);
+  expect(seen.filter((state, index) => state !== seen[index - 1])).toEqual(states);
+});

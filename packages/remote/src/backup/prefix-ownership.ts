@@ -2,7 +2,7 @@
  * Tracks whether this node may write to the prefix. Every node lists the claims itself, so that a single node with a
  * wrong URL cannot damage another cluster's prefix either.
  */
-import { BucketError, Scheduler, type LogLevel, type PeriodicTask } from '@tidelog/base';
+import { BucketError, Scheduler, type LogLevel, type Millis, type PeriodicTask } from '@tidelog/base';
 import { emptyMetadataImage, RemoteOwnerState, type MetadataImage } from '@tidelog/metadata';
 import { readFault } from '../format/copies.ts';
 import { checkpointsPrefix, parseCheckpointKey, type Claim } from '../format/keys.ts';
@@ -40,15 +40,18 @@ export class PrefixOwnership {
   #image = emptyMetadataImage;
   #listing: PrefixListing | undefined;
   #status = ownershipOf(undefined, undefined);
+  /** The monotonic time since which the listings contradict the metadata, until the status reports that. */
+  #suspectedAt: Millis | undefined;
   #checksStarted = 0;
   #latestCheck = 0;
 
   constructor(context: BackupContext) {
     this.#context = context;
     const intervalMs = context.settings.current['remote.tail.interval.ms'];
+    const retryMs = Math.min(intervalMs, context.settings.current['health.stall.ms'] / retriesPerStall);
     this.#task = createBackupTask(context, {
-      step: () => this.check().then(() => intervalsPerCheck * intervalMs),
-      retryMs: Math.min(intervalMs, context.settings.current['health.stall.ms'] / retriesPerStall),
+      step: () => this.check().then(() => (this.#suspectedAt === undefined ? intervalsPerCheck * intervalMs : retryMs)),
+      retryMs,
       onBucketError: (error) => context.onBucketError('ownership', error),
     });
   }
@@ -129,8 +132,20 @@ export class PrefixOwnership {
     return newest.partitions.values().some(({ topicId }) => topics.getById(topicId) !== undefined);
   }
 
+  /** A node with stale metadata would take its own cluster's later claim for a conflict, so it must catch up first. */
+  #confirmedStatus(): OwnershipStatus {
+    const { remoteOwner: owner } = this.#image;
+    const status = ownershipOf(owner, this.#listing);
+    if (status.state === 'foreign' && this.#status.state !== 'foreign') {
+      this.#suspectedAt ??= this.#context.world.clock.monotonic();
+      if (!this.#context.hasMetadataAsOf(this.#suspectedAt)) return ownershipOf(owner, undefined);
+    }
+    this.#suspectedAt = undefined;
+    return status;
+  }
+
   #update(): void {
-    const status = ownershipOf(this.#image.remoteOwner, this.#listing);
+    const status = this.#confirmedStatus();
     if (status.message === this.#status.message) return;
     this.#status = status;
     const { state, generation, message } = status;

@@ -33,6 +33,8 @@ export class BackupFixture implements BackupController {
   readonly fatalErrors: Error[] = [];
   activeEpoch: number | undefined = 1;
   image: MetadataImage = emptyMetadataImage;
+  /** The latest time at which `image` is known to have been current. */
+  metadataAsOf: number = Infinity;
 
   constructor(world: TestWorld = new TestWorld()) {
     this.world = world;
@@ -52,6 +54,7 @@ export class BackupFixture implements BackupController {
       settings,
       logger: silentLogger,
       metrics: noMetrics,
+      hasMetadataAsOf: (time: number) => time <= this.metadataAsOf,
       onBucketError: () => undefined,
       onFatal: (error: Error) => this.fatalErrors.push(error),
     };

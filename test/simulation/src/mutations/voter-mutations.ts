@@ -1,4 +1,4 @@
-/** Mutations of elections and voter changes in the metadata quorum. They wrap `RaftCore.step` on every node. */
+/** Mutations of elections and voter changes in the metadata quorum. They wrap `RaftCore` on every node. */
 import { RaftCore } from '@tidelog/raft';
 import { faultsNamed, wrap, type Mutation } from './mutating.ts';
 
@@ -100,9 +100,19 @@ const emptyMajorityElects: Mutation = {
     }),
 };
 
+/** Makes a node that has missed a quorum recovery take the recovered cluster's claim for another cluster's. */
+const staleMetadataTrusted: Mutation = {
+  name: 'a node without a leader trusts its metadata',
+  breaks: ['false ownership conflict'],
+  faults: faultsNamed('several empty voters', 'isolation'),
+  settings: (settings) => ({ ...settings, brokers: 3, quorum: 'static', dedicatedControllers: true, tiering: true }),
+  apply: () => wrap(RaftCore.prototype, 'highWatermarkSince', () => () => 0),
+};
+
 export const voterMutations: readonly Mutation[] = [
   changeNotAwaited,
   removedLeaderCounts,
   leaderCommitsAlone,
   emptyMajorityElects,
+  staleMetadataTrusted,
 ];

@@ -456,15 +456,18 @@ test('an old backup checkpoint is a finding even if all requests succeed', () =>
   expect(problems({ reports })).toEqual([expect.stringMatching(/^backup-lag: The backup lags.*41 seconds/)]);
 });
 
-test('the backup checkpoint of a node with stale metadata does not count', () => {
-  const { metadata } = tiered(1);
-  const current = { ...tiered(1), metadata: { ...metadata, settledOffset: metadata.offset } };
-  const stale = {
-    ...tiered(2, { checkpointAgeMs: 41_000 }),
-    metadata: { ...metadata, offset: metadata.offset - 1 },
-  };
-  expect(problems({ reports: [current, stale, tiered(3)] })).toEqual([expect.stringMatching(/^metadata-stale/)]);
-});
+test.each([{ checkpointAgeMs: 41_000 }, { bucket: 'not-owned' }, { bucket: 'read-only' }] as const)(
+  'a backup with %j is no finding on a node with stale metadata',
+  (state) => {
+    const { metadata } = tiered(1);
+    const current = { ...tiered(1), metadata: { ...metadata, settledOffset: metadata.offset } };
+    const stale = {
+      ...tiered(2, state),
+      metadata: { ...metadata, offset: metadata.offset - 1 },
+    };
+    expect(problems({ reports: [current, stale, tiered(3)] })).toEqual([expect.stringMatching(/^metadata-stale/)]);
+  },
+);
 
 test.each([
   [{ bucket: 'read-only' }, /^bucket-read-only: .* has not been promoted/],

@@ -14,20 +14,20 @@ const worstFirst: readonly BucketState[] = ['not-owned', 'denied', 'unavailable'
 /** Returns one finding per problem, however many nodes have it. */
 export function remoteFindings(reports: readonly NodeReport[]): Finding[] {
   const all = reports.flatMap(({ nodeId, stallMs, remote }) => (remote ? [{ nodeId, stallMs, ...remote }] : []));
-  const inState = (state: BucketState): NodeRemoteReport[] => all.filter(({ bucket }) => bucket === state);
-  // The backup checkpoint is part of the metadata, so a node with stale metadata reports an outdated one.
+  const inState = (state: BucketState, among = all) => among.filter(({ bucket }) => bucket === state);
+  // The owner and the backup checkpoint are part of the metadata, so a node with stale metadata reports outdated ones.
   const settledOffset = Math.max(...reports.map(({ metadata }) => metadata.settledOffset ?? -1));
   const stale = reports.filter(({ metadata }) => metadata.offset < settledOffset).map(({ nodeId }) => nodeId);
-  const lagging = all.filter(({ nodeId, bucket, checkpointAgeMs = 0, tailIntervalMs, stallMs }) => {
-    const isOld = checkpointAgeMs > 2 * tailIntervalMs + stallMs;
-    return (bucket === 'ok' || bucket === 'unknown') && isOld && !stale.includes(nodeId);
+  const current = all.filter(({ nodeId }) => !stale.includes(nodeId));
+  const lagging = current.filter(({ bucket, checkpointAgeMs = 0, tailIntervalMs, stallMs }) => {
+    return (bucket === 'ok' || bucket === 'unknown') && checkpointAgeMs > 2 * tailIntervalMs + stallMs;
   });
   const losses = all.flatMap(({ partitionsWithLoss = [] }) => partitionsWithLoss);
   return [
-    ...describe('bucket-not-owned', inState('not-owned'), (nodes) => `Uploads are disabled on ${nodes}`),
+    ...describe('bucket-not-owned', inState('not-owned', current), (nodes) => `Uploads are disabled on ${nodes}`),
     ...describe('bucket-denied', inState('denied'), (nodes) => `The bucket rejects the requests of ${nodes}`),
     ...describe('bucket-unavailable', inState('unavailable'), (nodes) => `The bucket is unavailable to ${nodes}`),
-    ...describe('bucket-read-only', inState('read-only'), () => {
+    ...describe('bucket-read-only', inState('read-only', current), () => {
       return 'The cluster was restored and has not been promoted, so new records are neither tiered nor backed up';
     }),
     ...downloadFindings(all, losses),
