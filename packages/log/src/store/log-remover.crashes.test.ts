@@ -1,5 +1,5 @@
 /** After a crash, a missing log that the checkpoints list counts as a loss. A removed log must not. */
-import { DiskError } from '@tidelog/base';
+import { DiskError, SeededRandom } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { LogFixture, topicId } from '../testing/log-fixture.ts';
 import { atEachStep } from '../testing/test-world.ts';
@@ -166,4 +166,62 @@ test('a disk that hangs after a log has left it delays neither the deletion nor 
   await fixture.put(log, ['new']);
   await world.run(log.flush());
   expect(world.disk.list('/b/t-0')).toContain('00000000000000000000.log');
+});
+
+test('a log that is deleted at any disk operation of its move back is not lost after a crash', () =>
+  atEachStep(async (step) => {
+    const fixture = await moved('t');
+    const { store, world } = fixture;
+    let started = 0;
+    world.disk.fault = () => {
+      if (started++ === step) queueMicrotask(() => void store.delete('t', 0));
+      return undefined;
+    };
+    await world.run(store.moves.request({ topic: 't', partition: 0 }, '/a'));
+    await world.advance(1000);
+    world.disk.fault = undefined;
+    expect(await restart(fixture)).toBe(epoch);
+    return started > step;
+  }));
+
+/** Like `restart`, but first ends the operations that the killed process has in flight. */
+async function crash(fixture: LogFixture): Promise<number> {
+  const { world } = fixture;
+  world.disk.killProcess();
+  world.disk.fault = () => 'EIO';
+  for (let round = 0; round < 50; round++) await world.flushMicrotasks();
+  world.disk.fault = undefined;
+  return restart(fixture);
+}
+
+test('no sequence of moves, deletions, checkpoints and crashes counts as a loss', async () => {
+  for (let seed = 1; seed <= 200; seed++) {
+    const random = new SeededRandom(seed);
+    const fixture = await moved('t');
+    const { world, config } = fixture;
+    const partition = { topic: 't', partition: 0 };
+    for (let step = 0; step < 12; step++) {
+      const { store } = fixture;
+      const log = store.get('t', 0);
+      const action = random.below(8);
+      const isInA = log?.directoryId === store.directories()[0]?.directoryId;
+      if (action === 0) void store.checkpoint();
+      else if (action === 1) {
+        expect(await crash(fixture), `seed ${seed}`).toBe(epoch);
+        fixture.store.logDirs.forgetLostLog(partition);
+        fixture.store.moves.start();
+      } else if (log === undefined) {
+        const created = store.create({ ...partition, topicId, config });
+        await fixture.put(created, ['synced']);
+        await world.run(created.flush());
+      } else if (action <= 4) void store.moves.request(partition, isInA ? '/b' : '/a');
+      else if (action === 5) store.moves.onAssigned(partition, log.directoryId);
+      else store.delete('t', 0).catch(() => undefined);
+      for (let turns = random.below(random.below(3) === 0 ? 200 : 25); turns > 0; turns--) {
+        world.turn();
+        await world.flushMicrotasks();
+      }
+    }
+    expect(await crash(fixture), `seed ${seed}`).toBe(epoch);
+  }
 });
