@@ -243,3 +243,11 @@ test('a leader tracks every replica, including node 0, and forgets an observer a
   leader.wait(2000);
   expect(tracked()).toEqual([1]);
 });
+
+test('a leader knows the high watermark only after it has committed a record of its epoch', () => {
+  const leader = memberIn('leader', { log: { committedOffset: 8 } });
+  leader.sync();
+  expect(leader.core.highWatermarkSince(0)).toBeUndefined();
+  leader.serveFetch(2, leader.core.log.endOffset);
+  expect(leader.core.highWatermarkSince(Infinity)).toBe(leader.core.log.endOffset);
+});

@@ -45,7 +45,7 @@ test.for([true, false])(
 );
 
 test.for([
-  { isOwnClaim: true, states: ['checking', 'owner'] },
+  { isOwnClaim: true, states: ['checking', 'owner', 'checking'] },
   { isOwnClaim: false, states: ['checking', 'foreign'] },
 ])('a node stops writing at a later claim, and judges it once it has caught up: %o', async ({ isOwnClaim, states }) => {
   const fixture = new BackupFixture();
@@ -64,8 +64,9 @@ test.for([
   }
   fixture.metadataAsOf = world.clock.monotonic();
   await fixture.advance(intervalMs);
-  expect(ownership.status.state).toBe(states.at(-1));
-  // The verdict remains although the node loses the quorum again.
+  expect(ownership.status.state).toBe(states[1]);
+  // The node loses the quorum again, so its verdict remains, and it cannot judge a new conflict.
+  await tryClaim(bucket, { ...successor, generation: 3 }, world.random);
   await fixture.advance(20 * intervalMs);
   expect(seen.filter((state, index) => state !== seen[index - 1])).toEqual(states);
 });
