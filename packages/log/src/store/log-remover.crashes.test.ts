@@ -147,6 +147,18 @@ test.each([false, true])('the original does not hide the loss of a moved log (re
   expect(await restart(fixture)).toBe(-1);
 });
 
+test.each([
+  { left: 'an original', suffix: 'moved', lost: '/a/t-0/00000000000000000000.log' },
+  { left: 'an unfinished copy', suffix: 'future', lost: '/a/t-0' },
+])('$left does not hide the loss of $lost', async ({ suffix, lost }) => {
+  const fixture = await filled('t');
+  const { world } = fixture;
+  kill(fixture);
+  world.disk.makeDirectory(`/a/t-0.${'0'.repeat(32)}-${suffix}`);
+  await world.run(world.disk.removeDirectoryAsync(lost));
+  expect(await restart(fixture)).toBe(-1);
+});
+
 test('a full disk that rejects renames is still freed of an original', async () => {
   const { store, world } = await moved('t');
   world.disk.renameAsync = (from) => Promise.reject(new DiskError('ENOSPC', from, 'no space left'));
