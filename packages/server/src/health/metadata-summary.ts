@@ -79,6 +79,7 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
   const domains = failureDomains(withRacksOfHosts(registeredBrokers(cluster, options.interBrokerListenerName)));
   return {
     metadata: {
+      brokerCount: cluster.brokers.size,
       internalTopics,
       syncingTopicWithLowMinIsr,
       lowMinIsrs: lowMinIsrs(image, settings, minIsrOf),

@@ -1,5 +1,5 @@
 /** Diagnoses what delays clients in a working cluster: transactions, consumer groups and quotas. */
-import { counted, transactionTopic } from '@tidelog/base';
+import { counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
 import { newestReport, type Examination } from './examination.ts';
@@ -61,16 +61,17 @@ function openTransactionFinding(transaction: TransactionReport): Finding {
   return finding('open-transaction', problem, { remedy });
 }
 
-/** Reports a transaction that no report lists. It hangs only if the reports cover every coordinator. */
+/** Reports a transaction that no report lists. It hangs only if every coordinator has loaded and reported. */
 function orphanFinding(held: readonly Blockage[], examination: Examination): Finding[] {
   const { reports } = examination;
   const newest = newestReport(examination);
   if (held[0] === undefined || newest === undefined) return [];
   const hasReported = (id: number): boolean =>
     reports.some(({ nodeId, transactions }) => nodeId === id && transactions.length < maxReportedItems);
+  const loaded = new Set(reports.flatMap(({ transactionShards }) => transactionShards?.loaded ?? []));
   const isComplete =
     newest.brokers.every(({ id, isFenced }) => isFenced || hasReported(id)) &&
-    !newest.metadata.internalTopics[transactionTopic];
+    loaded.size === Math.max(...reports.map(({ transactionShards }) => transactionShards?.total ?? -1));
   const { producerId, heldMs } = held[0];
   const partitions = someOf(held.map(({ partition }) => partition));
   const problem =

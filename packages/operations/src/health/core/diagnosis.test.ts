@@ -116,11 +116,21 @@ test('without permission for the reports, the state is unknown and a fenced brok
   ]);
 });
 
-test('a transaction counts as hanging only if every coordinator has reported', () => {
+test('a transaction counts as hanging only if every coordinator has loaded and reported', () => {
   const heldPartitions = [{ partition: 'orders-0', producerId: 7, lastStableOffset: 5, heldMs: 60_000 }];
-  const leader = report(1, { heldPartitions });
-  expect(problems({ reports: [leader, report(2), report(3)] })).toEqual([expect.stringMatching(/^hanging-/)]);
+  const shards = (...loaded: number[]) => ({ transactionShards: { loaded, total: 3 } });
+  const leader = report(1, { heldPartitions, ...shards(0) });
+  const given = (third: NodeReport) => problems({ reports: [leader, report(2, shards(1)), third] });
+  expect(given(report(3, shards(2)))).toEqual([expect.stringMatching(/^hanging-/)]);
+  for (const third of [shards(), shards(1), {}])
+    expect(given(report(3, third))).toEqual([expect.stringMatching(/^open-transaction/)]);
   expect(diagnoseNode(leader)).toMatchObject([{ cause: 'open-transaction' }]);
+});
+
+test('brokers that have registered during the probes count for the internal topics', () => {
+  expect(
+    diagnoseNode(report(1, { brokers: [], metadata: { ...metadata, internalTopics: {}, brokerCount: 3 } })),
+  ).toEqual([]);
 });
 
 test('too few brokers for an internal topic is an error unless the topic already exists', () => {

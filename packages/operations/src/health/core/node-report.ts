@@ -42,6 +42,8 @@ export interface NodeReport {
   readonly replicationThrottle?: number | undefined;
   /** The open transactions that this broker coordinates, oldest first. */
   readonly transactions: readonly TransactionReport[];
+  /** The partitions of __transaction_state that `transactions` covers, and the total number of partitions. */
+  readonly transactionShards?: { readonly loaded: readonly number[]; readonly total: number } | undefined;
   /** The partitions that this broker leads and whose last stable offset an open transaction blocks, oldest first. */
   readonly heldPartitions: readonly HeldPartition[];
   /** The groups that this broker coordinates and that have lag, lack a commit or are rebalancing. */
@@ -195,6 +197,8 @@ export interface MetadataSummary {
   /** An offset that the node applied so long ago that every healthy node has applied it too, or -1. */
   readonly settledOffset?: number | undefined;
   readonly partitions: PartitionSummary;
+  /** The number of registered brokers. `NodeReport.brokers` is older, because the probes take time. */
+  readonly brokerCount?: number | undefined;
   /** The internal topics that exist, with the number of their offline partitions. */
   readonly internalTopics: Readonly<Record<string, number>>;
   /** A topic with flush.before.ack, three or more replicas and min.insync.replicas=1, if there is one. */

@@ -110,7 +110,7 @@ const internalTopics = [
 
 function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Finding[] {
   const { brokers, metadata, brokerState } = report;
-  const { settings, addressProblems } = metadata;
+  const { settings, addressProblems, brokerCount = brokers.length } = metadata;
   const findings = addressProblems
     .filter(({ nodeId }) => !ofNodes.some((one) => one.nodeId === nodeId && one.cause === 'advertised-listener'))
     .map(({ problem, ...more }) => finding('misconfiguration', problem, more));
@@ -118,10 +118,10 @@ function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Findi
   if (brokerState !== 'running' || !hasQuorum(report)) return findings;
   for (const { topic, key, feature } of internalTopics) {
     const factor = settings[key] ?? 0;
-    if (Object.hasOwn(metadata.internalTopics, topic) || factor <= brokers.length) continue;
-    const size = counted(brokers.length, 'broker');
+    if (Object.hasOwn(metadata.internalTopics, topic) || factor <= brokerCount) continue;
+    const size = counted(brokerCount, 'broker');
     const problem = `${feature} cannot work: ${key} is ${factor}, but the cluster has ${size}.`;
-    const remedy = `Start more brokers, or set ${key}=${brokers.length} on every broker and restart them.`;
+    const remedy = `Start more brokers, or set ${key}=${brokerCount} on every broker and restart them.`;
     findings.push(finding('internal-topic', problem, { remedy }));
   }
   for (const { topic, actual, expected } of metadata.lowMinIsrs ?? []) {
