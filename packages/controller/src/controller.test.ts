@@ -18,10 +18,11 @@ import {
 import { describe, expect, it, vi } from 'vitest';
 import { ShellHarness } from './testing/shell-harness.ts';
 
-async function active(): Promise<ShellHarness> {
+/** Broker 1 runs in the controller's process. */
+async function active(brokerId = 1): Promise<ShellHarness> {
   const harness = new ShellHarness();
   harness.quorum.lead();
-  await harness.bringUp(1);
+  await harness.bringUp(brokerId);
   return harness;
 }
 
@@ -178,16 +179,16 @@ describe('Controller', () => {
   });
 
   it('fences a broker that sends no heartbeat within the grace period after a failover', async () => {
-    const harness = await active();
+    const harness = await active(2);
     harness.world.pass(8000);
     harness.quorum.follow();
     harness.quorum.lead();
     harness.world.pass(900);
     harness.quorum.commit();
-    expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(false);
+    expect(harness.controller.image.cluster.broker(2)?.fenced).toBe(false);
     harness.world.pass(200);
     harness.quorum.commit();
-    expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(true);
+    expect(harness.controller.image.cluster.broker(2)?.fenced).toBe(true);
   });
 
   it('does not fence brokers after its own process has stalled', async () => {
@@ -199,22 +200,37 @@ describe('Controller', () => {
   });
 
   it('fences a broker that disconnects and does not reconnect', async () => {
-    const harness = await active();
-    harness.disconnect(1);
+    const harness = await active(2);
+    harness.disconnect(2);
     harness.world.pass(1000);
     harness.quorum.commit();
-    expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(true);
+    expect(harness.controller.image.cluster.broker(2)?.fenced).toBe(true);
+  });
+
+  it.each(['disconnects', 'misses a failover'])('gives its own broker a full session if that %s', async (event) => {
+    const harness = await active();
+    if (event === 'disconnects') harness.disconnect(1);
+    else {
+      harness.quorum.follow();
+      harness.quorum.lead();
+    }
+    const isFencedAfter = (ms: number) => {
+      harness.world.pass(ms);
+      harness.quorum.commit();
+      return harness.controller.image.cluster.broker(1)?.fenced;
+    };
+    expect([isFencedAfter(8999), isFencedAfter(1)]).toEqual([false, true]);
   });
 
   it('does not fence a broker that reconnects within the grace period', async () => {
-    const harness = await active();
+    const harness = await active(2);
     const { cluster } = harness.controller.image;
-    harness.disconnect(1);
+    harness.disconnect(2);
     harness.world.pass(400);
-    await harness.heartbeat(1, cluster.brokerEpoch(1));
+    await harness.heartbeat(2, cluster.brokerEpoch(2));
     harness.world.pass(2000);
     harness.quorum.commit();
-    expect(harness.controller.image.cluster.broker(1)?.fenced).toBe(false);
+    expect(harness.controller.image.cluster.broker(2)?.fenced).toBe(false);
   });
 
   describe('when two brokers on other nodes stop sending heartbeats', () => {

@@ -272,8 +272,16 @@ export class Controller {
   connectionLost(brokerId: number, connectionId: number): void {
     if (!this.isActive) return;
     this.#sessions.connectionLost(brokerId, connectionId, this.#options.world.clock.monotonic());
+    this.#probe(brokerId);
     this.#periodic.submit({ kind: 'sessionsChanged' });
-    void this.#probes.probe(brokerId);
+  }
+
+  /** Checks whether a disconnected broker is alive. The one in this process is, however slowly it reconnects. */
+  #probe(brokerId: number): void {
+    const { nodeId, world } = this.#options;
+    if (brokerId !== nodeId) return void this.#probes.probe(brokerId);
+    const epoch = this.#state.image.cluster.broker(brokerId)?.epoch ?? -1;
+    this.#sessions.connectionAccepted(brokerId, epoch, world.clock.monotonic());
   }
 
   #afterActivation<Response>(write: () => Response | Promise<Response>): Response | Promise<Response> {
@@ -445,7 +453,7 @@ export class Controller {
     for (const { id, epoch: brokerEpoch, fenced } of image.cluster.brokers.values()) {
       if (fenced) continue;
       this.#sessions.expect({ brokerId: id, brokerEpoch }, now);
-      void this.#probes.probe(id);
+      this.#probe(id);
     }
     runSteps(this.#append(decideBootstrap({ image, settings }, { records: bootstrapRecords }), { divisible: false }));
     this.#periodic.submit({ kind: 'activated' });
