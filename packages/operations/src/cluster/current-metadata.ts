@@ -16,7 +16,7 @@ import {
 } from '@tidelog/client';
 import { counted, metadataTopic } from '@tidelog/base';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
-import { readReport } from '../health/examine.ts';
+import { readReport, reportReuseMs } from '../health/examine.ts';
 
 export interface CurrentMetadata {
   /** The broker that responded. Send the other reads of the same decision to it. */
@@ -66,9 +66,6 @@ export async function findConnectedBroker(cluster: Cluster): Promise<number> {
     others.abort();
   }
 }
-
-/** Exceeds the time for which a broker reuses its health report. */
-const reportReuseMs = 500;
 
 /**
  * Metadata responses silently omit the topics that the caller may not describe, but a health report counts all

@@ -1,4 +1,5 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaError, routeTo, type Cluster, type RequestTarget } from '@tidelog/client';
 import { addressText } from '@tidelog/base';
 import {
@@ -10,6 +11,7 @@ import {
   errorName,
 } from '@tidelog/protocol';
 import type { BalancerView } from '../views/balancer.ts';
+import { diagnose } from './core/diagnosis.ts';
 import { hasQuorum, type Examination, type ExaminedBroker } from './core/examination.ts';
 import type { NodeReport } from './core/node-report.ts';
 import { probeResultOf, type Address, type ProbeResult } from './core/probe.ts';
@@ -23,11 +25,29 @@ export interface AddressReport {
   readonly noReport?: ExaminedBroker['noReport'];
 }
 
-/** Queries each address once. `query` must not reject; see {@link queryBroker}. */
-export async function examineCluster(
-  addresses: readonly Address[],
-  query: (address: Address) => Promise<AddressReport>,
-): Promise<Examination> {
+/** Exceeds the time for which a broker reuses its health report. */
+export const reportReuseMs: number = 500;
+
+type Query = (address: Address) => Promise<AddressReport>;
+
+/** Queries each address once, or twice to confirm a hanging transaction. `query` must not reject. */
+export async function examineCluster(addresses: readonly Address[], query: Query): Promise<Examination> {
+  const first = await queryCluster(addresses, query);
+  if (!diagnose(first).some(({ cause }) => cause === 'hanging-transaction')) return first;
+  // The transaction may have ended between the leader's report and the coordinator's. Only a later report shows that.
+  await sleep(reportReuseMs);
+  const later = await queryCluster(addresses, query);
+  const reports = first.reports.map((report) => {
+    const { heldPartitions: again } = later.reports.find(({ nodeId }) => nodeId === report.nodeId) ?? report;
+    const heldPartitions = report.heldPartitions.filter(({ partition, lastStableOffset }) =>
+      again.some((one) => one.partition === partition && one.lastStableOffset === lastStableOffset),
+    );
+    return { ...report, heldPartitions };
+  });
+  return { ...first, reports };
+}
+
+async function queryCluster(addresses: readonly Address[], query: Query): Promise<Examination> {
   const queries = new Map<string, Promise<AddressReport>>();
   const queryOnce = (address: Address): Promise<AddressReport> => {
     const started = queries.get(addressText(address)) ?? query(address);
