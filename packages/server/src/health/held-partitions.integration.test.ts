@@ -1,5 +1,5 @@
 /** A slow transaction that its coordinator completes must never count as hanging. */
-import { silentLogger } from '@tidelog/base';
+import { must, silentLogger } from '@tidelog/base';
 import { Kafka, routeTo } from '@tidelog/client';
 import { diagnose, examineCluster, type AddressReport, type NodeReport } from '@tidelog/operations';
 import { DescribeNode } from '@tidelog/protocol';
@@ -12,7 +12,7 @@ const timeout = 60_000;
 async function blocked() {
   const cluster = await createCluster({
     brokers: 3,
-    settings: { 'transaction.state.log.num.partitions': 3, 'health.stall.ms': 3000 },
+    settings: { 'transaction.state.log.num.partitions': 1, 'health.stall.ms': 3000 },
     topics: { orders: { partitions: 1, replicationFactor: 3 } },
   });
   const kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
@@ -34,25 +34,30 @@ async function blocked() {
       });
       committed.catch(failed);
     });
-  const commit = await begin('slow');
+  await kafka.producer({ transactionalId: 'first' }).transaction((one) => one.send('orders', { value: 'a' }));
+  // The controller is the coordinator, so that cutting the link between the other two affects only the partition.
   const ids = cluster.brokers.map(({ id }) => id);
-  const leaderReport = async () => (await Promise.all(ids.map(reportOf))).find((one) => one.heldPartitions.length > 0);
-  await expect.poll(async () => (await leaderReport())?.heldPartitions[0]?.heldMs, { timeout }).toBeGreaterThan(1500);
-  return { cluster, ids, reportOf, begin, commit, leader: await leaderReport() };
+  const coordinator = await cluster.moveCoordinator({ transactionalId: 'slow' }, { to: must(cluster.controllerId) });
+  const [leaderId = -1, followerId = -1] = ids.filter((id) => id !== coordinator);
+  await cluster.moveLeader('orders', 0, { to: leaderId });
+  const commit = await begin('slow');
+  await expect
+    .poll(async () => (await reportOf(leaderId)).heldPartitions[0]?.heldMs, { timeout })
+    .toBeGreaterThan(1500);
+  return { cluster, ids, followerId, reportOf, begin, commit, leader: await reportOf(leaderId) };
 }
 
 test("a transaction that commits between the leader's report and the others does not hang", async () => {
   const { ids, reportOf, commit, leader } = await blocked();
-  expect(leader).toMatchObject({ transactionShards: { total: 3 }, metadata: { brokerCount: 3 } });
+  expect(leader).toMatchObject({ transactionShards: { total: 1 }, metadata: { brokerCount: 3 } });
   await commit();
   const unfinished = async () => (await Promise.all(ids.map(reportOf))).flatMap(({ transactions }) => transactions);
   await expect.poll(unfinished, { timeout }).toEqual([]);
 
-  // The leader may be the coordinator too, so its early report must not list the transaction.
-  const early = leader === undefined ? [] : [{ ...leader, transactions: [] }];
+  const early = [leader];
   const brokers = ids.map((id) => ({ id, address: { host: 'broker', port: id }, rack: null, isFenced: false }));
   const query = async ({ port }: { port: number }): Promise<AddressReport> => {
-    const report = (port === leader?.nodeId ? early.pop() : undefined) ?? (await reportOf(port));
+    const report = (port === leader.nodeId ? early.pop() : undefined) ?? (await reportOf(port));
     return { probe: { kind: 'ok' }, clusterId: 'cluster', brokers, report };
   };
   const addresses = brokers.map(({ address }) => address);
@@ -61,13 +66,13 @@ test("a transaction that commits between the leader's report and the others does
 });
 
 test('a young transaction is not blamed while the marker of an older one waits for a follower', async () => {
-  const { cluster, ids, reportOf, begin, commit, leader } = await blocked();
-  const { nodeId = -1, heldPartitions: [slow] = [] } = leader ?? {};
+  const { cluster, followerId, reportOf, begin, commit, leader } = await blocked();
+  const {
+    nodeId,
+    heldPartitions: [slow],
+  } = leader;
   const commitYoung = await begin('young');
-  const reports = await Promise.all(ids.map(reportOf));
-  const coordinator = reports.find(({ transactions }) => transactions.some((one) => one.transactionalId === 'slow'));
-  const follower = ids.find((id) => id !== nodeId && id !== coordinator?.nodeId) ?? -1;
-  cluster.partition([nodeId], [follower]);
+  cluster.partition([nodeId], [followerId]);
   const committed = commit();
 
   const held = async () => (await reportOf(nodeId)).heldPartitions;

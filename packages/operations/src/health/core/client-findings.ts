@@ -2,7 +2,7 @@
 import { counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding } from './causes.ts';
-import { newestReport, type Examination } from './examination.ts';
+import { hasQuorum, newestReport, type Examination } from './examination.ts';
 import {
   maxReportedItems,
   type GroupReport,
@@ -23,10 +23,11 @@ interface Blockage extends HeldPartition {
 
 export function clientFindings(examination: Examination): Finding[] {
   const { reports } = examination;
-  const transactions = reports.flatMap((report) => report.transactions);
+  const current = currentReports(examination);
+  const transactions = current.flatMap((report) => report.transactions);
   const coordinated = new Map(transactions.map((one) => [one.producerId, one]));
   const longMs = Math.min(...reports.map(({ stallMs }) => stallMs)) / 3;
-  const blockages = reports
+  const blockages = current
     .flatMap(({ heldPartitions }) => heldPartitions)
     .flatMap((held): Blockage[] => {
       const known = coordinated.get(held.producerId);
@@ -49,6 +50,17 @@ export function clientFindings(examination: Examination): Finding[] {
   ];
 }
 
+/** Omits a broker that may have been replaced without knowing it. Its transactions would never seem to end. */
+function currentReports(examination: Examination): NodeReport[] {
+  const { brokers = [], metadata: { settledOffset = -1 } = {} } = newestReport(examination) ?? {};
+  return examination.reports.filter(
+    (report) =>
+      hasQuorum(report) &&
+      report.metadata.offset >= settledOffset &&
+      !brokers.some(({ id, isFenced }) => id === report.nodeId && isFenced),
+  );
+}
+
 function openTransactionFinding(transaction: TransactionReport): Finding {
   const { transactionalId, state, openMs, timeoutMs, partitions } = transaction;
   const blocked = partitions.length === 0 ? '' : ` and blocks read_committed consumers of ${someOf(partitions)}`;
@@ -61,15 +73,19 @@ function openTransactionFinding(transaction: TransactionReport): Finding {
   return finding('open-transaction', problem, { remedy });
 }
 
-/** Reports a transaction that no report lists. It hangs only if every coordinator has loaded and reported. */
+/**
+ * Reports a transaction that no report lists. It hangs only if every coordinator has loaded and reported, and all
+ * brokers agree on the leaders.
+ */
 function orphanFinding(held: readonly Blockage[], examination: Examination): Finding[] {
-  const { reports } = examination;
+  const reports = currentReports(examination);
   const newest = newestReport(examination);
   if (held[0] === undefined || newest === undefined) return [];
   const hasReported = (id: number): boolean =>
     reports.some(({ nodeId, transactions }) => nodeId === id && transactions.length < maxReportedItems);
   const loaded = new Set(reports.flatMap(({ transactionShards }) => transactionShards?.loaded ?? []));
   const isComplete =
+    reports.every(({ metadata }) => metadata.offset === newest.metadata.offset) &&
     newest.brokers.every(({ id, isFenced }) => isFenced || hasReported(id)) &&
     loaded.size === Math.max(...reports.map(({ transactionShards }) => transactionShards?.total ?? -1));
   const { producerId, heldMs } = held[0];

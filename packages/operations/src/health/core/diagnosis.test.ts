@@ -127,6 +127,19 @@ test('a transaction counts as hanging only if every coordinator has loaded and r
   expect(diagnoseNode(leader)).toMatchObject([{ cause: 'open-transaction' }]);
 });
 
+test.each<[string, Partial<NodeReport>, Partial<NodeReport>, string[]]>([
+  ['is current', {}, {}, ['hanging-transaction']],
+  ['has no quorum', { leaderId: -1 }, {}, []],
+  ['is fenced', {}, { brokers: report(1).brokers.map((one) => ({ ...one, isFenced: one.id === 3 })) }, []],
+  ['has stale metadata', {}, { metadata: { ...metadata, offset: 10, settledOffset: 10 } }, []],
+  ['lags briefly', {}, { metadata: { ...metadata, offset: 10 } }, ['open-transaction']],
+])('the findings about a transaction on a leader that %s', (_, own, others, expected) => {
+  const heldPartitions = [{ partition: 'orders-0', producerId: 7, lastStableOffset: 5, heldMs: 60_000 }];
+  const coordinator = report(1, { ...others, transactionShards: { loaded: [0], total: 1 } });
+  const found = problems({ reports: [coordinator, report(2, others), report(3, { ...own, heldPartitions })] });
+  expect(found.flatMap((one) => /^\w+-transaction/.exec(one) ?? [])).toEqual(expected);
+});
+
 test('brokers that have registered during the probes count for the internal topics', () => {
   expect(
     diagnoseNode(report(1, { brokers: [], metadata: { ...metadata, internalTopics: {}, brokerCount: 3 } })),
