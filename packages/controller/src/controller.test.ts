@@ -374,7 +374,7 @@ describe('Envelope', () => {
   it("handles the embedded request with the client's identity, and without the broker's privileges", async () => {
     const contexts: object[] = [];
     const authorize = (context: object): boolean => contexts.push(context) > 0;
-    const harness = new ShellHarness({}, [], { allowsAll: false, authorize, authorizeAny: authorize });
+    const harness = new ShellHarness({}, [], { authorizer: { allowsAll: false, authorize, authorizeAny: authorize } });
     harness.quorum.lead();
     const byToken = DefaultPrincipalData.encode({ ...principal, tokenAuthenticated: true }, 0).toBuffer();
     const sender = { requestPrincipal: Buffer.concat([Buffer.alloc(2), byToken]), clientHostAddress };

@@ -45,7 +45,7 @@ async function fence(): Promise<void> {
 }
 
 beforeEach(async () => {
-  harness = new ShellHarness();
+  harness = new ShellHarness({}, [], { nodeId: 11 });
   harness.quorum.lead();
   oldEpoch = await harness.bringUp(1);
   await completed(harness.createTopic('t', count));

@@ -14,10 +14,13 @@ const sessionMs = testSettings().current['broker.session.timeout.ms'];
 /** Starts an active controller that needs `topicMs` to authorize a topic. */
 async function slowController(topicMs = 1) {
   const harness: ShellHarness = new ShellHarness({}, [], {
-    ...allowAll,
-    authorize: (_context, _operation, { type }) => {
-      if (type === 'TOPIC') harness.world.time.work(topicMs);
-      return true;
+    nodeId: 11,
+    authorizer: {
+      ...allowAll,
+      authorize: (_context, _operation, { type }) => {
+        if (type === 'TOPIC') harness.world.time.work(topicMs);
+        return true;
+      },
     },
   });
   harness.quorum.lead();

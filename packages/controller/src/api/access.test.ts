@@ -194,7 +194,7 @@ function start(settings = {}) {
   const world = { clock: { monotonic: () => 0, wall: () => 0 } };
   const options = { superUsers: ['User:admin'], allowEveryoneIfNoAclFound: false };
   const authorizer = new StandardAuthorizer({ world, logger: silentLogger, ...options });
-  const harness = new ShellHarness(settings, quorumHandlers({ handlers: raftHandlers }, authorizer), authorizer);
+  const harness = new ShellHarness(settings, quorumHandlers({ handlers: raftHandlers }, authorizer), { authorizer });
   harness.quorum.lead();
   let image = emptyMetadataImage;
   /** Replaces all ACLs with the given ones for this principal. */

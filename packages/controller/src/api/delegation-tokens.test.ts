@@ -10,7 +10,9 @@ const options = { world, logger: silentLogger, superUsers: ['User:admin'], allow
 const alice = { principal: 'User:alice', isByToken: false };
 
 function start(secret: string | null) {
-  const harness = new ShellHarness({ 'delegation.token.secret.key': secret }, [], new StandardAuthorizer(options));
+  const harness = new ShellHarness({ 'delegation.token.secret.key': secret }, [], {
+    authorizer: new StandardAuthorizer(options),
+  });
   harness.quorum.lead();
   const create = async (context: Partial<RequestContext>, ownerPrincipalName: string | null = null) => {
     const request = { ownerPrincipalType: 'User', ownerPrincipalName, renewers: [], maxLifetimeMs: -1 };
