@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { must } from '@tidelog/base';
 import { pause } from '@tidelog/base/testing';
 import { Kafka } from '@tidelog/client';
-import { Produce, RequestHeader } from '@tidelog/protocol';
+import { DescribeCluster, DescribeNode, Produce, RequestHeader } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { probeAddress } from '../doctor/probe-address.ts';
 import { adminToken, BreakableCluster } from '../testing/breakable-cluster.ts';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 
@@ -52,6 +53,32 @@ test('doctor identifies healthy brokers, controller ports, HTTP servers and dead
   expect(ofMute).toContain('accepts connections but does not respond');
   web.close();
   mute.close();
+});
+
+test.each([
+  { api: DescribeCluster, expected: 'ok' },
+  { api: DescribeNode, expected: 'ok without a report' },
+])('a broker that is too slow for one $api.name request is not starting', async ({ api, expected }) => {
+  await using cluster = await createCluster();
+  let isSlow = true;
+  const proxy = createServer((socket) => {
+    const upstream = connect(must(cluster.brokers[0]).port, '127.0.0.1');
+    for (const stream of [socket, upstream]) stream.on('error', () => stream.destroy());
+    upstream.pipe(socket);
+    socket.on('close', () => upstream.destroy());
+    socket.on('data', (request: Buffer) => {
+      if (isSlow && request.readInt16BE(4) === api.key) isSlow = false;
+      else upstream.write(request);
+    });
+  });
+  onTestFinished(() => void proxy.close());
+  const address = { host: '127.0.0.1', port: await portOf(proxy) };
+  const describeProbe = async (): Promise<string> => {
+    isSlow = true;
+    const { probe, report } = await probeAddress(address, { bootstrapServer: '', timeout: '1500' });
+    return report === undefined ? `${probe.kind} without a report` : probe.kind;
+  };
+  await expect.poll(describeProbe, { timeout: 60_000 }).toBe(expected);
 });
 
 test('doctor names each client that uses an API version that Kafka 4 has removed', async () => {

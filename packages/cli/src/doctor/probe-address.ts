@@ -18,17 +18,22 @@ export async function probeAddress(address: Address, flags: CommonFlags): Promis
   await using kafka = createClient(addressText(address), timeoutMs, flags);
   const found = await queryBroker(kafka.cluster);
   const { probe } = found;
-  if (probe.kind === 'timeout') return { probe: await detectStall(address, flags, timeoutMs) };
+  if (probe.kind === 'timeout') {
+    if (!(await servesApiVersions(address, flags, timeoutMs))) return { probe: { ...probe, isConnected: true } };
+    // A burst of connections may have delayed the first request, and ended since.
+    const again = await queryBroker(kafka.cluster);
+    return again.probe.kind === 'ok' ? again : { probe: { kind: 'starting' } };
+  }
   if (probe.kind !== 'failed' && probe.kind !== 'tlsFailed') return found;
   return { probe: (await detectProtocol(kafka, address, { usesTls: flags.tls !== undefined, timeoutMs })) ?? probe };
 }
 
 /** A broker that waits for the quorum responds to ApiVersions. A paused process responds to nothing. */
-async function detectStall(address: Address, { tls }: CommonFlags, timeoutMs: number): Promise<ProbeResult> {
+async function servesApiVersions(address: Address, { tls }: CommonFlags, timeoutMs: number): Promise<boolean> {
   await using kafka = createClient(addressText(address), Math.min(1000, timeoutMs), { tls });
   return await kafka.cluster.requestOnce(routeTo.anyBroker, ApiVersions, {}, { maxVersion: 2 }).then(
-    () => ({ kind: 'starting' }),
-    () => ({ kind: 'timeout', isConnected: true }),
+    () => true,
+    () => false,
   );
 }
 

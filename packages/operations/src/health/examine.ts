@@ -90,7 +90,11 @@ export async function queryBroker(cluster: Cluster): Promise<AddressReport> {
     const brokers = described.brokers.map(({ brokerId: id, host, port, rack, isFenced }) => {
       return { id, address: { host, port }, rack, isFenced };
     });
-    return { probe: { kind: 'ok' }, clusterId, brokers, ...(await readReport(cluster)) };
+    // A broker whose report is late has still responded. The diagnosis reports its state as unknown.
+    const report = await readReport(cluster).catch((error: unknown) => {
+      if (probeResultOf(error).kind !== 'timeout') throw error;
+    });
+    return { probe: { kind: 'ok' }, clusterId, brokers, ...report };
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;
     return { probe: probeResultOf(error) };
