@@ -7,7 +7,7 @@ import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import { isClusterWide, newestReport, type Examination } from './examination.ts';
 import type { NodeReport, PartitionDelay } from './node-report.ts';
-import { duration, numbered, someOf } from './phrases.ts';
+import { duration, joined, numbered, someOf } from './phrases.ts';
 
 /** `ofNodes` are the findings about nodes. A node with an error needs no second finding for its missing evidence. */
 export function progressFindings(examination: Examination, ofNodes: readonly Finding[]): Finding[] {
@@ -37,7 +37,12 @@ function commitFindings({ nodeId, progress, healingTimeoutMs }: NodeReport): Fin
   if (stalled === undefined) return [];
   const { partitions, awaited, delayMs } = stalled;
   const age = `Records of ${partitions} on broker ${nodeId} have been uncommitted for ${duration(delayMs)}.`;
-  const why = awaited.length === 0 ? '' : ` The leader waits for ${numbered('broker', awaited)}.`;
+  const followers = awaited.filter((id) => id !== nodeId);
+  const waits = [
+    ...(awaited.includes(nodeId) ? ['its own disk'] : []),
+    ...(followers.length === 0 ? [] : [numbered('broker', followers)]),
+  ];
+  const why = waits.length === 0 ? '' : ` The leader waits for ${joined(waits)}.`;
   return [finding('commit-stalled', `${age}${why}`, { nodeId: awaited.length === 1 ? awaited[0] : undefined })];
 }
 
