@@ -1,5 +1,5 @@
-/** Overloads three nodes that are equally short of disk speed, and then of CPU. */
-import { mkdtempDisposableSync } from 'node:fs';
+/** Overloads three nodes that are equally short of disk speed or CPU, with records or with new connections. */
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,13 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { must, silentLogger } from '@tidelog/base';
 import { Kafka } from '@tidelog/client';
 import { replicationSettings } from '@tidelog/config';
-import { ProcessCluster, tidelogCommand } from '@tidelog/harness';
+import { ProcessCluster, tidelogCommand, type NodeProcess } from '@tidelog/harness';
 import { expect, test } from 'vitest';
 import { LoopVolume } from '../chaos/matrix/loop-volume.ts';
 import { suspiciousLines } from '../support/broker-health.ts';
 import { canUseCgroups, Cgroup } from '../support/cgroup.ts';
 import { requireThat } from '../support/requirements.ts';
 import { runProgram } from '../support/run-program.ts';
+import { sasl, securitySettings } from '../support/security-settings.ts';
 import { numbersBy, numbersIn, SteadyWriter } from '../support/steady-writer.ts';
 import { pollOptions } from '../support/timeouts.ts';
 
@@ -81,6 +82,51 @@ test(
   },
 );
 
+test(
+  'bursts of connections are not mistaken for a fault of the network or the configuration',
+  { ...requireCgroups, timeout: 900_000 },
+  async () => {
+    await using cleanup = new AsyncDisposableStack();
+    const { path } = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'tidelog-overload-')));
+    await runProgram({ ...tidelogCommand('security', 'certs', 'dev'), cwd: path });
+    const cgroups = [1, 2, 3].map(() => cleanup.use(new Cgroup()));
+    const settings = { ...securitySettings(path), ...replicationSettings(3) };
+    const cluster = cleanup.use(await ProcessCluster.prepare({ brokers: 3, settings }));
+    for (const [index, node] of cluster.nodes.entries()) {
+      node.configure({ listeners: `SASL_SSL://${node.bootstrap},CONTROLLER://${node.host}:${node.controllerPort}` });
+      node.runtime = { ...node.runtime, server: must(cgroups[index]).wrap(node.runtime.server) };
+    }
+    await cluster.startAll();
+    for (const cgroup of cgroups) cgroup.limitCpu(0.1);
+
+    const security = { sasl, tls: { ca: readFileSync(join(path, 'certs/ca.pem')) } };
+    const connectTo = async ({ bootstrap }: NodeProcess): Promise<void> => {
+      await using kafka = new Kafka({ brokers: bootstrap, ...security, timeoutMs: 600_000, logger: silentLogger });
+      await kafka.admin.describeCluster();
+    };
+    const causes: string[] = [];
+    // The last burst hits a node that has just started, when its peers have to connect again too.
+    const [first, second] = [cluster.node(1), cluster.node(2)];
+    for (const nodes of [[first], cluster.nodes, [second]]) {
+      if (nodes[0] === second) {
+        await second.signal('SIGTERM');
+        second.spawn();
+        await second.ready();
+      }
+      const burst = Promise.all(nodes.flatMap((node) => Array.from({ length: 200 }, () => connectTo(node))));
+      const hasEnded = (): Promise<unknown> => Promise.race([burst, sleep(1000)]);
+      do causes.push(...(await causesOf(cluster, '--command-config', join(path, 'admin.properties'))));
+      while ((await hasEnded()) === undefined);
+    }
+
+    const logged = cluster.nodes.flatMap((node) => node.output().match(/(?<="cause":")[\w-]+/g) ?? []);
+    const all = new Set([...causes, ...logged]);
+    expect(all).toContain('node-unresponsive');
+    expect(['network-partition', 'advertised-listener'].filter((cause) => all.has(cause))).toEqual([]);
+    expect(causes).not.toContain('no-quorum');
+  },
+);
+
 /** Runs a peak under the limits, checks all records, and returns the causes that `doctor` reported meanwhile. */
 async function runOverload(cluster: ProcessCluster, containers: Container[], overload: Overload): Promise<string[]> {
   const { name, limit, clients, recordsPerSend, recordBytes } = overload;
@@ -120,8 +166,8 @@ async function runOverload(cluster: ProcessCluster, containers: Container[], ove
 }
 
 /** Returns the causes of the findings of `doctor`, without its notes and the errors that were logged earlier. */
-async function causesOf({ bootstrap }: ProcessCluster): Promise<string[]> {
-  const command = tidelogCommand('doctor', '--json', '--bootstrap-server', bootstrap);
+async function causesOf({ bootstrap }: ProcessCluster, ...flags: string[]): Promise<string[]> {
+  const command = tidelogCommand('doctor', '--json', '--bootstrap-server', bootstrap, ...flags);
   const { findings } = JSON.parse(await runProgram({ ...command, mayFail: true })) as {
     findings: { cause: string; severity: string }[];
   };

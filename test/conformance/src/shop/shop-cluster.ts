@@ -1,19 +1,19 @@
 /** The shop's cluster: three nodes of the packed `tidelog` command with TLS, SCRAM, ACLs, a registry and a backup. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@tidelog/client';
-import { formatProperties, replicationSettings, type NodeSettings } from '@tidelog/config';
+import { replicationSettings } from '@tidelog/config';
 import { silentLogger } from '@tidelog/base';
 import { ProcessCluster, tidelogInstalled } from '@tidelog/harness';
 import { freePorts } from '@tidelog/testing';
 import { expect } from 'vitest';
 import { cutPower, LoopVolume } from '../chaos/matrix/loop-volume.ts';
 import { runProgram } from '../support/run-program.ts';
+import { sasl, securitySettings } from '../support/security-settings.ts';
 import { waitTimeoutMs } from '../support/timeouts.ts';
 
 const polling = { timeout: waitTimeoutMs, interval: 3000 };
-const sasl = { mechanism: 'SCRAM-SHA-512', username: 'admin', password: 'admin-secret' } as const;
 
 /** Fits a week's segment rolls, uploads, compactions and elections into minutes. Timeouts keep their defaults. */
 const housekeeping = {
@@ -108,33 +108,4 @@ function tidelog(project: string, command: string): Promise<string> {
     args: ['node_modules/tidelog/bin/tidelog.mjs', ...command.split(' ')],
     cwd: project,
   });
-}
-
-/** Writes the operator's credentials, and returns the settings of examples/secured-cluster. */
-function securitySettings(project: string): NodeSettings {
-  const { mechanism, username, password } = sasl;
-  const truststore = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': join(project, 'certs/ca.pem') };
-  const module = 'org.apache.kafka.common.security.scram.ScramLoginModule';
-  const client = {
-    ...truststore,
-    'security.protocol': 'SASL_SSL',
-    'sasl.mechanism': mechanism,
-    'sasl.jaas.config': `${module} required username="${username}" password="${password}";`,
-  };
-  writeFileSync(join(project, 'admin.properties'), formatProperties(client));
-  writeFileSync(join(project, 'users'), `${username}=${password}\n`, { mode: 0o600 });
-  return {
-    ...truststore,
-    'ssl.keystore.type': 'PEM',
-    'ssl.keystore.location': join(project, 'certs/node.pem'),
-    'listener.security.protocol.map': 'SASL_SSL:SASL_SSL,CONTROLLER:SASL_SSL',
-    'inter.broker.listener.name': 'SASL_SSL',
-    'sasl.enabled.mechanisms': mechanism,
-    'sasl.mechanism.inter.broker.protocol': mechanism,
-    'sasl.mechanism.controller.protocol': mechanism,
-    'sasl.users.file': join(project, 'users'),
-    'sasl.node.user': username,
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': `User:${username}`,
-  };
 }

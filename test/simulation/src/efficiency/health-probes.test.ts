@@ -42,3 +42,24 @@ test('an idle node raises a lasting finding for a link that loses large packets'
   await cluster.run(() => cluster.sleep(360_000), 400_000);
   expect(lines).toEqual([expect.stringContaining('health finding raised')]);
 });
+
+test.each([
+  { seconds: 4, causes: ['node-unresponsive'] },
+  { seconds: 15, causes: ['node-unresponsive', 'network-partition'] },
+])('a broker port that is silent for $seconds seconds at a time raises $causes', async ({ seconds, causes }) => {
+  const cluster = new LinkedCluster(2, {}, { hosts: true });
+  await cluster.run(() => cluster.sleep(12_000));
+  const raised = new Set<unknown>();
+  cluster.sim.watchLog(({ node, message, fields }) => {
+    if (node === 1 && message.includes('raised: Node 2 is running')) raised.add(fields['cause']);
+  });
+  const link = cluster.sim.network.link('n1', 'n2');
+  // The rounds begin at different times between two probes.
+  for (let round = 0; round < 5; round++) {
+    link.drop(({ port }) => port === 9092);
+    await cluster.run(() => cluster.sleep(1000 * seconds));
+    link.heal();
+    await cluster.run(() => cluster.sleep(12_000));
+  }
+  expect([...raised]).toEqual(causes);
+});

@@ -29,8 +29,11 @@ export function isAtLimit(usage: CpuUsage | undefined): usage is CpuUsage {
 }
 
 export function cpuFindings(examination: Examination): Finding[] {
+  // A node's own findings raise the alerts, which must name a busy node only once.
+  const isReported = (id: number): boolean =>
+    isClusterWide(examination) || examination.reports.some(({ nodeId }) => nodeId === id);
   return cpusOf(examination).flatMap(([nodeId, { sustained }]) => {
-    if (!isAtLimit(sustained)) return [];
+    if (!isAtLimit(sustained) || !isReported(nodeId)) return [];
     const { share, quotaCores } = sustained;
     const uses = `Node ${nodeId} uses ${Math.min(100, Math.round(100 * share))}% of`;
     if (quotaCores === undefined) {
@@ -42,11 +45,16 @@ export function cpuFindings(examination: Examination): Finding[] {
   });
 }
 
-/** Mentions the nodes that are short of CPU in the findings about delays. It neither adds nor removes a finding. */
-export function withCpuAdvice(findings: readonly Finding[], examination: Examination): Finding[] {
-  const starved = cpusOf(examination)
+/** Returns the nodes that have recently been short of CPU. */
+export function starvedNodes(examination: Examination): number[] {
+  return cpusOf(examination)
     .filter(([, { recent, waitingShare }]) => isAtLimit(recent) || waitingShare >= minWaitingShare)
     .map(([nodeId]) => nodeId);
+}
+
+/** Mentions the nodes that are short of CPU in the findings about delays. It neither adds nor removes a finding. */
+export function withCpuAdvice(findings: readonly Finding[], examination: Examination): Finding[] {
+  const starved = starvedNodes(examination);
   return findings.map((found) => {
     const { cause, nodeId, remedy } = found;
     const ids = starved.filter(
@@ -61,7 +69,7 @@ export function withCpuAdvice(findings: readonly Finding[], examination: Examina
 /** Uses a node's own report or, for a controller or a broker that the observer cannot query, that of another node. */
 function cpusOf(examination: Examination): [number, CpuReport][] {
   const cpus = new Map<number, CpuReport>();
-  for (const { voters, brokers } of isClusterWide(examination) ? examination.reports : []) {
+  for (const { voters, brokers } of examination.reports) {
     for (const { id, disks } of [...voters, ...brokers]) if (disks?.cpu !== undefined) cpus.set(id, disks.cpu);
   }
   for (const { nodeId, cpu } of examination.reports) if (cpu !== undefined) cpus.set(nodeId, cpu);

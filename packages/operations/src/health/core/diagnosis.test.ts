@@ -255,6 +255,22 @@ test('a blocked broker port is a network fault, also if the observer cannot reac
   expect(blamed([], { brokers, reports })).toEqual(['network-partition 3']);
 });
 
+test.each([
+  [0, 'node-unresponsive 3'],
+  [3999, 'node-unresponsive 3'],
+  [4000, 'network-partition 3'],
+])('probes that have timed out for %i ms are reported as %s', (timedOutMs, expected) => {
+  const brokers = withBrokerProbes(1, { 3: timeout }).brokers.map((one) => ({ ...one, timedOutMs }));
+  expect(blamed([report(1, { brokers })])).toEqual([expected]);
+});
+
+test('a broker that accepts the connection of the observer and responds only to its peers is unresponsive', () => {
+  const seen = (probe: ProbeResult): string[] =>
+    blamed([], { brokers: [broker(1), broker(2), broker(3, { probe })], reports: [report(1), report(2)] });
+  expect(seen({ ...timeout, isConnected: true })).toEqual(['node-unresponsive 3']);
+  expect(seen(timeout)).toEqual(['advertised-listener 3']);
+});
+
 test('an active controller that two nodes cannot reach is the cause, and not those nodes', () => {
   expect(blamed([report(2, {}, { 1: timeout }), report(3, {}, { 1: timeout })])).toEqual(['network-partition 1']);
 });
@@ -271,6 +287,15 @@ test('uncommitted records name the broker that the leader waits for', () => {
   const waiting = (delayMs: number) =>
     report(1, { progress: { ...progress, commits: [{ partition: 'orders-0', delayMs, awaited: [2] }] } });
   expect([blamed([waiting(1000)]), blamed([waiting(4000)])]).toEqual([[], ['commit-stalled 2']]);
+});
+
+test.each([
+  [[1], 'its own disk'],
+  [[1, 2, 3], 'its own disk and brokers 2 and 3'],
+])('leader 1 that waits for %o waits for %s', (awaited, text) => {
+  const commits = [{ partition: 'orders-0', delayMs: 4000, awaited }];
+  const [found] = diagnoseNode(report(1, { progress: { ...progress, commits } }));
+  expect(found?.problem).toContain(`The leader waits for ${text}.`);
 });
 
 test('the uncommitted records of a fenced former leader do not blame its followers', () => {
@@ -684,7 +709,25 @@ describe('a lack of CPU', () => {
     const slowDisks = ids.map((id) => report(id, { directories: diskWith(2500), cpu: id === 2 ? crowded : undefined }));
     expect(problems({ reports: slowDisks }).map((text) => text.includes(mention))).toEqual([false, true, false]);
     const reports = [report(1), report(2, { cpu: crowded }, { 3: timeout }), report(3)];
-    expect(problems({ reports })).toEqual([expect.stringMatching(new RegExp(`^network-partition.*${mention}`))]);
+    expect(problems({ reports })).toEqual([expect.stringMatching(new RegExp(`^node-unresponsive.*${mention}`))]);
+  });
+
+  test('is mentioned in the findings of a peer, which does not repeat the warning', () => {
+    const { brokers, voters } = withBrokerProbes(1, { 2: timeout });
+    const disks = { directories: [], cpu: throttled };
+    const own = report(1, { brokers, voters: voters.map((one) => (one.id === 2 ? { ...one, disks } : one)) });
+    expect(diagnoseNode(own)).toMatchObject([{ cause: 'node-unresponsive', remedy: expect.stringContaining(mention) }]);
+  });
+
+  test('rules out the network and the advertised address as the cause of a timeout, but not of another error', () => {
+    const isolated = (probe: ProbeResult) => report(2, { cpu: crowded, leaderId: -1 }, { 1: probe, 3: probe });
+    const unreachable = (probe: ProbeResult): string[] =>
+      blamed([report(2, { cpu: crowded })], { brokers: [broker(1), broker(2, { probe }), broker(3)] });
+    const unknownHost = { kind: 'unknownHost' } as const;
+    expect([timeout, unknownHost].map((probe) => [...blamed([isolated(probe)]), ...unreachable(probe)])).toEqual([
+      ['node-unresponsive 2', 'node-unresponsive 2'],
+      ['network-partition 2', 'advertised-listener 2'],
+    ]);
   });
 
   test.each([

@@ -1,11 +1,15 @@
 /**
  * Diagnoses the links between running nodes. A failed link has two ends, so one failure does not show which node is
  * faulty. A node is named as the cause if its links with several other nodes fail, in either direction.
+ *
+ * A timeout has two explanations too: the network, or an overloaded node. For example, a probe waits behind the
+ * handshakes of clients that connect together. The network is named only if the timeouts last and both ends have CPU.
  */
 import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import type { NodeReport } from './node-report.ts';
+import { starvedNodes } from './cpu-findings.ts';
+import type { Examination } from './examination.ts';
 import { duration, joined, numbered } from './phrases.ts';
 import { behavior } from './probe.ts';
 
@@ -15,15 +19,22 @@ export interface FailedLink {
   readonly cause: 'network-partition' | 'replication-stalled';
   readonly detail: string;
   readonly isTimeout: boolean;
+  /** True for a probe's timeout that an overload of either node can explain. */
+  readonly mayBeOverload?: boolean;
 }
 
 /** Returns the failed probes, followed by the replica fetches that get no response although the probes do. */
-export function failedLinks(reports: readonly NodeReport[]): FailedLink[] {
-  const probes = reports.flatMap(({ nodeId: from, brokers, voters }) =>
-    [...brokers, ...voters].flatMap(({ id: to, address, probe }): FailedLink[] => {
+export function failedLinks(examination: Examination): FailedLink[] {
+  const { reports } = examination;
+  const starved = starvedNodes(examination);
+  const probes = reports.flatMap(({ nodeId: from, brokers, voters, healingTimeoutMs }) =>
+    [...brokers, ...voters].flatMap(({ id: to, address, probe, timedOutMs = Infinity }): FailedLink[] => {
       if (probe === undefined || probe.kind === 'ok') return [];
       const detail = `${addressText(address)} ${behavior(probe)}`;
-      return [{ from, to, cause: 'network-partition', detail, isTimeout: probe.kind === 'timeout' }];
+      const isTimeout = probe.kind === 'timeout';
+      const mayBeOverload =
+        isTimeout && (timedOutMs < healingTimeoutMs || starved.includes(from) || starved.includes(to));
+      return [{ from, to, cause: 'network-partition', detail, isTimeout, mayBeOverload }];
     }),
   );
   const fetches = reports.flatMap(({ nodeId: from, progress, healingTimeoutMs }) =>
@@ -65,7 +76,7 @@ export function linkFindings(links: readonly FailedLink[]): Finding[] {
 }
 
 function linkFinding(nodeId: number, links: readonly FailedLink[]): Finding[] {
-  const [first] = links;
+  const first = links.find(({ mayBeOverload }) => mayBeOverload !== true) ?? links[0];
   if (first === undefined) return [];
   const verb = first.cause === 'network-partition' ? 'reach' : 'fetch from';
   const [sources, targets] = [links.map(({ from }) => from), links.map(({ to }) => to)].map((ids) => {
@@ -76,5 +87,13 @@ function linkFinding(nodeId: number, links: readonly FailedLink[]): Finding[] {
     ...(sources === undefined ? [] : [`${sources} cannot ${verb} it`]),
     ...(targets === undefined ? [] : [`it cannot ${verb} ${targets}`]),
   ];
-  return [finding(first.cause, `Node ${nodeId} is running, but ${joined(failures)}: ${first.detail}.`, { nodeId })];
+  return [findingFor(nodeId, `Node ${nodeId} is running, but ${joined(failures)}: ${first.detail}.`, links)];
+}
+
+/** Returns the finding for a problem of a node, with the cause that its failed links prove. */
+export function findingFor(nodeId: number, problem: string, links: readonly FailedLink[]): Finding {
+  const proof = links.find(({ mayBeOverload }) => mayBeOverload !== true);
+  if (proof !== undefined) return finding(proof.cause, problem, { nodeId });
+  const remedy = 'If this persists, check the load of these nodes and the network between them.';
+  return finding('node-unresponsive', problem, { nodeId, remedy });
 }

@@ -7,8 +7,9 @@ import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { causes, finding, type Cause } from './causes.ts';
 import { connectRemedy } from './connection-findings.ts';
+import { starvedNodes } from './cpu-findings.ts';
 import { hasQuorum, isElecting, newestReport, type Examination, type ExaminedBroker } from './examination.ts';
-import { failedLinks, linkFindings, peersOf, type FailedLink } from './link-findings.ts';
+import { failedLinks, findingFor, linkFindings, peersOf, type FailedLink } from './link-findings.ts';
 import type { BrokerPeer, NodeReport, Peer } from './node-report.ts';
 import { joined, numbered } from './phrases.ts';
 import { behavior, isSecurityFailure, type Address, type ProbeResult } from './probe.ts';
@@ -45,7 +46,7 @@ export function nodeFindings(examination: Examination, ofDisks: readonly Finding
   const ids = [...new Set(known.map(({ id }) => id))].toSorted((a, b) => a - b);
   const nodes = ids.map((id) => evidenceOf(id, examination, newest));
   const isQuorumLost = newest !== undefined && !hasQuorum(newest);
-  const links = failedLinks(examination.reports);
+  const links = failedLinks(examination);
   const stalled = new Set(ofDisks.filter(({ cause }) => stallingCauses.includes(cause)).map(({ nodeId }) => nodeId));
   const context = { examination, isQuorumLost, links, stalled };
   const hasFaultyDisk = (id: number): boolean => ofDisks.some((one) => one.nodeId === id && one.severity === 'error');
@@ -136,7 +137,7 @@ function nodeFinding(
   if (report !== undefined && !isQuorumLost && !hasFaultyDisk && !isElecting(report)) {
     // If several nodes cannot reach the active controller, the fault is the controller's.
     const isLeaderFaulty = peersOf(report.leaderId, links).length > Math.max(1, peersOf(nodeId, links).length);
-    const found = hasQuorum(report) ? staleFinding(report, examination) : isolationFinding(report);
+    const found = hasQuorum(report) ? staleFinding(report, examination) : isolationFinding(report, links);
     if (found !== undefined && !isLeaderFaulty) return found;
   }
   // A controlled shutdown closes the listener once the broker is fenced, which the metadata can show later.
@@ -159,7 +160,7 @@ function nodeFinding(
   if (asBroker.some(({ probe, wasReachable }) => probe.kind === 'timeout' || wasReachable === true)) return undefined;
   const fromPeers = asBroker.some(responds) ? undefined : asBroker[0];
   const failed = direct !== undefined && !responds(direct) ? direct : fromPeers;
-  return failed && advertisedFinding(nodeId, failed);
+  return failed && advertisedFinding(nodeId, failed, examination);
 }
 
 function unreachableFinding(
@@ -182,7 +183,7 @@ function unreachableFinding(
   return finding(cause, `${name} is ${state}: ${detail}.`, { nodeId, remedy: causes[cause].advice + orAdvertised });
 }
 
-function isolationFinding({ nodeId, voters }: NodeReport): Finding {
+function isolationFinding({ nodeId, voters }: NodeReport, links: readonly FailedLink[]): Finding {
   const failures = voters.flatMap(({ id, address, probe }) =>
     probe === undefined || probe.kind === 'ok'
       ? []
@@ -193,7 +194,8 @@ function isolationFinding({ nodeId, voters }: NodeReport): Finding {
     return finding('metadata-stale', problem, { nodeId });
   }
   const problem = `Node ${nodeId} is running but cannot reach the active controller: ${joined(failures)}.`;
-  return finding('network-partition', problem, { nodeId });
+  const ofProbes = links.filter(({ from, cause }) => from === nodeId && cause === 'network-partition');
+  return findingFor(nodeId, problem, ofProbes);
 }
 
 /** The reports are not simultaneous, so only an offset that another node applied a while ago shows a lag. */
@@ -205,8 +207,17 @@ function staleFinding({ nodeId, metadata: { offset } }: NodeReport, { reports }:
 }
 
 /** An advertised address that only the brokers can reach is the most common mistake when they run in containers. */
-function advertisedFinding(nodeId: number, { address, probe }: Pick<ExaminedBroker, 'address' | 'probe'>): Finding {
+function advertisedFinding(
+  nodeId: number,
+  { address, probe }: Pick<ExaminedBroker, 'address' | 'probe'>,
+  examination: Examination,
+): Finding {
   const problem = `Broker ${nodeId} is running but advertises ${addressText(address)}, which ${behavior(probe)}.`;
+  // An overloaded broker serves its established connections, such as those of its peers, before a new one.
+  if (probe.kind === 'timeout' && (probe.isConnected === true || starvedNodes(examination).includes(nodeId))) {
+    const remedy = 'If this persists, check the load of the broker, and that the address leads to it.';
+    return finding('node-unresponsive', problem, { nodeId, remedy });
+  }
   const remedy =
     `Make that address reachable, or correct advertised.listeners of broker ${nodeId} (KAFKA_ADVERTISED_LISTENERS ` +
     'in a container). Clients inside and outside a container network need separate listeners.';

@@ -148,6 +148,8 @@ export interface Peer {
   readonly probe?: ProbeResult | undefined;
   /** True if the probe failed although an earlier probe of the same address succeeded. */
   readonly wasReachable?: boolean | undefined;
+  /** If the probe timed out, the time since the first of the consecutive timeouts. Older versions omit it. */
+  readonly timedOutMs?: number | undefined;
   /** The state of the peer's disks, from its response to the probe. */
   readonly disks?: DiskReport | undefined;
 }
