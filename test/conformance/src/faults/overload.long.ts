@@ -106,12 +106,12 @@ test(
     };
     const causes: string[] = [];
     // The last burst hits a node that has just started, when its peers have to connect again too.
-    const [first, second] = [cluster.node(1), cluster.node(2)];
-    for (const nodes of [[first], cluster.nodes, [second]]) {
-      if (nodes[0] === second) {
-        await second.signal('SIGTERM');
-        second.spawn();
-        await second.ready();
+    const restarted = cluster.node(2);
+    for (const nodes of [[cluster.node(1)], cluster.nodes, [restarted]]) {
+      if (nodes[0] === restarted) {
+        await restarted.signal('SIGTERM');
+        restarted.spawn();
+        await restarted.ready();
       }
       const burst = Promise.all(nodes.flatMap((node) => Array.from({ length: 200 }, () => connectTo(node))));
       const hasEnded = (): Promise<unknown> => Promise.race([burst, sleep(1000)]);
