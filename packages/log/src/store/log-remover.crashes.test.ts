@@ -136,6 +136,15 @@ test('an older stray explains the absence of a later log, which is still reporte
   expect([logDirs.lostLogs(), syncedEpoch.previous]).toEqual([[{ topic: 't', partition: 0, offset: 1 }], epoch]);
 });
 
+test('an older deleted directory explains the absence of a later log, which is taken for deleted', async () => {
+  const fixture = await filled('t');
+  kill(fixture);
+  fixture.world.disk.makeDirectory(`/a/t-0.${'0'.repeat(32)}-delete`);
+  await fixture.world.run(fixture.world.disk.removeDirectoryAsync('/a/t-0'));
+  const { logDirs, syncedEpoch } = await fixture.openStore();
+  expect([logDirs.lostLogs(), syncedEpoch.previous]).toEqual([[], epoch]);
+});
+
 test.each([false, true])('the original does not hide the loss of a moved log (removed: %s)', async (isRemoved) => {
   const fixture = await movedFromFullDisk('t');
   const { store, world } = fixture;
@@ -165,6 +174,28 @@ test('a full disk that rejects renames is still freed of an original', async () 
   store.moves.onAssigned({ topic: 't', partition: 0 }, store.directories()[1]?.directoryId ?? '');
   await world.settle();
   expect(world.disk.list('/a').filter((name) => name.startsWith('t-0'))).toEqual([]);
+});
+
+test('a deletion counts as a possible loss if the former disk could neither rename nor save', async () => {
+  const fixture = await movedFromFullDisk('t');
+  const { store, world } = fixture;
+  const rename = world.disk.renameAsync.bind(world.disk);
+  world.disk.renameAsync = (from, to) =>
+    from.startsWith('/a/') ? Promise.reject(new DiskError('ENOSPC', from, 'no space left')) : rename(from, to);
+  await world.run(store.delete('t', 0));
+  await world.advance(1000);
+  expect(await restart(fixture)).toBe(-1);
+});
+
+test('the original of a deleted log becomes a stray if the broker stops before it is renamed', async () => {
+  const fixture = await moved('t');
+  const { store, world } = fixture;
+  const rename = world.disk.renameAsync.bind(world.disk);
+  world.disk.renameAsync = (from, to) => (from.startsWith('/a/') ? new Promise(() => undefined) : rename(from, to));
+  await world.run(store.delete('t', 0));
+  world.disk.renameAsync = rename;
+  expect(await restart(fixture)).toBe(epoch);
+  expect(world.disk.list('/a').filter((name) => name.startsWith('t-0'))).toEqual([expect.stringMatching(/-stray$/)]);
 });
 
 test('a disk that hangs after a log has left it delays neither the deletion nor a new log', async () => {
