@@ -56,29 +56,21 @@ test('doctor identifies healthy brokers, controller ports, HTTP servers and dead
 });
 
 test.each([
-  { api: DescribeCluster, expected: 'ok' },
-  { api: DescribeNode, expected: 'ok without a report' },
-])('a broker that is too slow for one $api.name request is not starting', async ({ api, expected }) => {
+  { api: DescribeCluster, expected: { probe: { kind: 'timeout', isConnected: true } } },
+  { api: DescribeNode, expected: { probe: { kind: 'ok' }, clusterId: expect.any(String), brokers: expect.any(Array) } },
+])('a broker that is too slow for $api.name is not starting', async ({ api, expected }) => {
   await using cluster = await createCluster();
-  let isSlow = true;
   const proxy = createServer((socket) => {
     const upstream = connect(must(cluster.brokers[0]).port, '127.0.0.1');
     for (const stream of [socket, upstream]) stream.on('error', () => stream.destroy());
     upstream.pipe(socket);
     socket.on('close', () => upstream.destroy());
-    socket.on('data', (request: Buffer) => {
-      if (isSlow && request.readInt16BE(4) === api.key) isSlow = false;
-      else upstream.write(request);
-    });
+    socket.on('data', (request: Buffer) => request.readInt16BE(4) === api.key || upstream.write(request));
   });
   onTestFinished(() => void proxy.close());
   const address = { host: '127.0.0.1', port: await portOf(proxy) };
-  const describeProbe = async (): Promise<string> => {
-    isSlow = true;
-    const { probe, report } = await probeAddress(address, { bootstrapServer: '', timeout: '1500' });
-    return report === undefined ? `${probe.kind} without a report` : probe.kind;
-  };
-  await expect.poll(describeProbe, { timeout: 60_000 }).toBe(expected);
+  const probe = () => probeAddress(address, { bootstrapServer: '', timeout: '1500' });
+  await expect.poll(probe, { timeout: 60_000 }).toEqual(expected);
 });
 
 test('doctor names each client that uses an API version that Kafka 4 has removed', async () => {
@@ -152,7 +144,7 @@ test('doctor reports a missing quorum for a broker that waits for it at startup'
   cluster.kill(2);
   cluster.restart(1).catch(() => undefined);
   await expect
-    .poll(() => findings(cluster.bootstrapBrokers[0] ?? '', '--timeout', '500'))
+    .poll(() => findings(cluster.bootstrapBrokers[0] ?? ''), { timeout: 60_000 })
     .toMatch(/has not received the cluster metadata[^]*Start the controllers/);
 });
 

@@ -18,19 +18,18 @@ export async function probeAddress(address: Address, flags: CommonFlags): Promis
   await using kafka = createClient(addressText(address), timeoutMs, flags);
   const found = await queryBroker(kafka.cluster);
   const { probe } = found;
-  if (probe.kind === 'timeout') {
-    if (!(await servesApiVersions(address, flags, timeoutMs))) return { probe: { ...probe, isConnected: true } };
-    // A burst of connections may have delayed the first request, and ended since.
-    const again = await queryBroker(kafka.cluster);
-    return again.probe.kind === 'ok' ? again : { probe: { kind: 'starting' } };
-  }
+  if (probe.kind === 'timeout') return { probe: { ...probe, isConnected: true } };
   if (probe.kind !== 'failed' && probe.kind !== 'tlsFailed') return found;
-  return { probe: (await detectProtocol(kafka, address, { usesTls: flags.tls !== undefined, timeoutMs })) ?? probe };
+  const mismatch = await detectProtocol(kafka, address, { usesTls: flags.tls !== undefined, timeoutMs });
+  if (mismatch !== undefined) return { probe: mismatch };
+  // A broker that waits for the quorum responds to ApiVersions, and closes the connection on any other request.
+  const isStarting =
+    probe.message.includes('closed the connection') && (await servesApiVersions(address, flags, timeoutMs));
+  return isStarting ? { probe: { kind: 'starting' } } : found;
 }
 
-/** A broker that waits for the quorum responds to ApiVersions. A paused process responds to nothing. */
 async function servesApiVersions(address: Address, { tls }: CommonFlags, timeoutMs: number): Promise<boolean> {
-  await using kafka = createClient(addressText(address), Math.min(1000, timeoutMs), { tls });
+  await using kafka = createClient(addressText(address), timeoutMs, { tls });
   return await kafka.cluster.requestOnce(routeTo.anyBroker, ApiVersions, {}, { maxVersion: 2 }).then(
     () => true,
     () => false,
