@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { BalancerView, BalancerWait } from '../../views/balancer.ts';
 import { balancerFindings, withDrainAdvice } from './balancer-findings.ts';
 import { finding, redacted } from './causes.ts';
+import type { NodeReport } from './node-report.ts';
 
 const idle: BalancerView = {
   mode: 'auto',
@@ -57,4 +58,11 @@ test.for([
 ] as const)('with broker 3 drained, the advice for broker %i, which is down, is "%s"', ([nodeId, advice]) => {
   const examination = { bootstrap: [], brokers: [], reports: [], balancer: { ...idle, drainedBrokers: [3] } };
   expect(withDrainAdvice(finding('node-down', 'It is down.', { nodeId }), examination).remedy).toContain(advice);
+});
+
+test('a drained broker that is slow but has sent its report gets no advice to unregister it', () => {
+  const reports = [{ nodeId: 3, brokers: [], voters: [] } as Partial<NodeReport> as NodeReport];
+  const examination = { bootstrap: [], brokers: [], reports, balancer: { ...idle, drainedBrokers: [3] } };
+  const slow = finding('node-unresponsive', 'It is slow.', { nodeId: 3 });
+  expect(withDrainAdvice(slow, examination)).toBe(slow);
 });

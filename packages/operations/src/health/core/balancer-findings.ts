@@ -3,7 +3,7 @@ import { uncordonCommand, waitProblem, workText } from '../../balancer/core/bala
 import type { BalancerView, BalancerWait } from '../../views/balancer.ts';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import { newestReport, type Examination } from './examination.ts';
+import { hasResponded, newestReport, type Examination } from './examination.ts';
 
 export function balancerFindings(examination: Examination): Finding[] {
   const { balancer } = examination;
@@ -27,9 +27,10 @@ export function balancerFindings(examination: Examination): Finding[] {
 }
 
 /** A drained broker that is down has probably been removed on purpose, so the advice to start it would mislead. */
-export function withDrainAdvice(found: Finding, { balancer, reports }: Examination): Finding {
+export function withDrainAdvice(found: Finding, examination: Examination): Finding {
+  const { balancer, reports } = examination;
   const { cause, nodeId = -1 } = found;
-  const isDown = cause === 'node-down' || cause === 'node-unresponsive';
+  const isDown = (cause === 'node-down' || cause === 'node-unresponsive') && !hasResponded(nodeId, examination);
   const isController = reports.some(({ voters }) => voters.some(({ id }) => id === nodeId));
   if (!isDown || isController || balancer?.drainedBrokers.includes(nodeId) !== true) return found;
   return {

@@ -659,12 +659,13 @@ test.each([
 });
 
 test('a failing identity provider explains failed links only if the nodes authenticate with it', () => {
-  const found = (isBetweenNodes: boolean): string => {
+  const found = (isBetweenNodes: boolean, cpu?: NodeReport['cpu']): string => {
     const providerFailures = [{ message: 'the token request failed', isBetweenNodes }];
-    const state = { providerFailures, leaderId: -1, leaderlessMs: 60_000 };
+    const state = { providerFailures, cpu, leaderId: -1, leaderlessMs: 60_000 };
     return problems({ reports: ids.map((id) => report(id, state, { 1: timeout, 2: timeout, 3: timeout })) }).join();
   };
   expect(found(true)).toMatch(/^identity-provider: Node 1 .* the token request failed(?!.*network)/);
+  expect(found(true, { recent: { share: 1 }, waitingShare: 1 })).not.toContain('network');
   expect(found(false)).toMatch(/^identity-provider.*network-partition/);
 });
 
@@ -710,6 +711,32 @@ describe('a lack of CPU', () => {
     expect(problems({ reports: slowDisks }).map((text) => text.includes(mention))).toEqual([false, true, false]);
     const reports = [report(1), report(2, { cpu: crowded }, { 3: timeout }), report(3)];
     expect(problems({ reports })).toEqual([expect.stringMatching(new RegExp(`^node-unresponsive.*${mention}`))]);
+  });
+
+  test('explains a timeout also at the limit, but not an error on another link of the same node', () => {
+    const cpu = { ...throttled, sustained: undefined, waitingShare: 0 };
+    const seen = (probes: Record<number, ProbeResult>): string[] => blamed([{ ...withBrokerProbes(2, probes), cpu }]);
+    expect(seen({ 1: timeout, 3: timeout })).toEqual(['node-unresponsive 2']);
+    expect(seen({ 1: timeout, 3: { kind: 'unknownHost' } })).toEqual(['network-partition 2']);
+  });
+
+  test('explains a timeout to the active controller while another controller is stopped', () => {
+    const closed = { kind: 'connectionRefused' } as const;
+    const seen = (probe: ProbeResult): string[] => {
+      const reports = [
+        report(1, {}, { 3: closed }),
+        report(2, { cpu: crowded, leaderId: -1 }, { 1: probe, 3: closed }),
+      ];
+      return blamed([], { brokers: [broker(1), broker(2), broker(3, { probe: closed })], reports });
+    };
+    expect(seen(timeout)).toEqual(['node-down 3', 'node-unresponsive 2']);
+    expect(seen(ok)).toEqual(['node-down 3', 'metadata-stale 2']);
+  });
+
+  test('cannot be ruled out for a broker that sends heartbeats but responds on no listener', () => {
+    const { brokers, voters } = report(1, {}, { 3: timeout });
+    const view = { voters: voters.slice(0, 1), brokers: brokers.map((one) => ({ ...one, outlivedSession: true })) };
+    expect(diagnoseNode(report(1, view))[0]?.cause).toBe('node-unresponsive');
   });
 
   test('is mentioned in the findings of a peer, which does not repeat the warning', () => {

@@ -3,15 +3,17 @@
  * faulty. A node is named as the cause if its links with several other nodes fail, in either direction.
  *
  * A timeout has two explanations too: the network, or an overloaded node. For example, a probe waits behind the
- * handshakes of clients that connect together. The network is named only if the timeouts last and both ends have CPU.
+ * handshakes of clients that connect together. The network is named only if the timeouts last and neither node is short
+ * of CPU. That is unknown for a node that responds on none of its listeners.
  */
 import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import { starvedNodes } from './cpu-findings.ts';
-import type { Examination } from './examination.ts';
+import { hasResponded, type Examination } from './examination.ts';
 import { duration, joined, numbered } from './phrases.ts';
 import { behavior } from './probe.ts';
+import { isProviderBlockingLinks } from './provider-findings.ts';
 
 export interface FailedLink {
   readonly from: number;
@@ -27,13 +29,15 @@ export interface FailedLink {
 export function failedLinks(examination: Examination): FailedLink[] {
   const { reports } = examination;
   const starved = starvedNodes(examination);
+  const mayLackCpu = (id: number): boolean => starved.includes(id) || !hasResponded(id, examination);
+  // `withProviderFindings` replaces the findings about the network.
+  const isExplained = isProviderBlockingLinks(reports);
   const probes = reports.flatMap(({ nodeId: from, brokers, voters, healingTimeoutMs }) =>
     [...brokers, ...voters].flatMap(({ id: to, address, probe, timedOutMs = Infinity }): FailedLink[] => {
       if (probe === undefined || probe.kind === 'ok') return [];
       const detail = `${addressText(address)} ${behavior(probe)}`;
       const isTimeout = probe.kind === 'timeout';
-      const mayBeOverload =
-        isTimeout && (timedOutMs < healingTimeoutMs || starved.includes(from) || starved.includes(to));
+      const mayBeOverload = isTimeout && !isExplained && (timedOutMs < healingTimeoutMs || [from, to].some(mayLackCpu));
       return [{ from, to, cause: 'network-partition', detail, isTimeout, mayBeOverload }];
     }),
   );
@@ -94,6 +98,6 @@ function linkFinding(nodeId: number, links: readonly FailedLink[]): Finding[] {
 export function findingFor(nodeId: number, problem: string, links: readonly FailedLink[]): Finding {
   const proof = links.find(({ mayBeOverload }) => mayBeOverload !== true);
   if (proof !== undefined) return finding(proof.cause, problem, { nodeId });
-  const remedy = 'If this persists, check the load of these nodes and the network between them.';
+  const remedy = 'If this persists, check the load of these nodes, and the network and firewalls between them.';
   return finding('node-unresponsive', problem, { nodeId, remedy });
 }

@@ -137,7 +137,7 @@ function nodeFinding(
   if (report !== undefined && !isQuorumLost && !hasFaultyDisk && !isElecting(report)) {
     // If several nodes cannot reach the active controller, the fault is the controller's.
     const isLeaderFaulty = peersOf(report.leaderId, links).length > Math.max(1, peersOf(nodeId, links).length);
-    const found = hasQuorum(report) ? staleFinding(report, examination) : isolationFinding(report, links);
+    const found = hasQuorum(report) ? staleFinding(report, examination) : isolationFinding(report, context);
     if (found !== undefined && !isLeaderFaulty) return found;
   }
   // A controlled shutdown closes the listener once the broker is fenced, which the metadata can show later.
@@ -183,19 +183,23 @@ function unreachableFinding(
   return finding(cause, `${name} is ${state}: ${detail}.`, { nodeId, remedy: causes[cause].advice + orAdvertised });
 }
 
-function isolationFinding({ nodeId, voters }: NodeReport, links: readonly FailedLink[]): Finding {
+function isolationFinding({ nodeId, voters }: NodeReport, { examination, links }: Context): Finding {
   const failures = voters.flatMap(({ id, address, probe }) =>
     probe === undefined || probe.kind === 'ok'
       ? []
       : [`controller ${id} at ${addressText(address)} ${behavior(probe)}`],
   );
-  if (failures.length === 0) {
-    const problem = `Node ${nodeId} can reach all controllers, but it receives no metadata from the active one.`;
+  // The active controller needs its links to all voters. Other nodes need only the link to it.
+  const leaderId = newestReport(examination)?.leaderId;
+  const needed = links.filter(
+    ({ from, to, cause }) => from === nodeId && cause === 'network-partition' && [from, to].includes(leaderId ?? -1),
+  );
+  if (failures.length === 0 || needed.length === 0) {
+    const problem = `Node ${nodeId} can reach the active controller, but it receives no metadata from it.`;
     return finding('metadata-stale', problem, { nodeId });
   }
   const problem = `Node ${nodeId} is running but cannot reach the active controller: ${joined(failures)}.`;
-  const ofProbes = links.filter(({ from, cause }) => from === nodeId && cause === 'network-partition');
-  return findingFor(nodeId, problem, ofProbes);
+  return findingFor(nodeId, problem, needed);
 }
 
 /** The reports are not simultaneous, so only an offset that another node applied a while ago shows a lag. */
@@ -215,7 +219,7 @@ function advertisedFinding(
   const problem = `Broker ${nodeId} is running but advertises ${addressText(address)}, which ${behavior(probe)}.`;
   // An overloaded broker serves its established connections, such as those of its peers, before a new one.
   if (probe.kind === 'timeout' && (probe.isConnected === true || starvedNodes(examination).includes(nodeId))) {
-    const remedy = 'If this persists, check the load of the broker, and that the address leads to it.';
+    const remedy = 'If this persists, check the load of the broker, its advertised.listeners and the network.';
     return finding('node-unresponsive', problem, { nodeId, remedy });
   }
   const remedy =

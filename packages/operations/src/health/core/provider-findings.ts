@@ -5,6 +5,11 @@ import type { NodeReport } from './node-report.ts';
 
 const networkCauses: readonly string[] = ['network-partition', 'replication-stalled'] satisfies Cause[];
 
+/** Returns true if a node cannot use the provider for its connections with other nodes. */
+export function isProviderBlockingLinks(reports: readonly NodeReport[]): boolean {
+  return reports.some(({ providerFailures }) => providerFailures?.some((one) => one.isBetweenNodes));
+}
+
 /** Adds the nodes' failed requests to the provider, and removes the advice to check the network that they explain. */
 export function withProviderFindings(reports: readonly NodeReport[], ofNodes: readonly Finding[]): Finding[] {
   const found = reports.flatMap(({ nodeId, providerFailures = [] }) =>
@@ -12,8 +17,7 @@ export function withProviderFindings(reports: readonly NodeReport[], ofNodes: re
       finding('identity-provider', `Node ${nodeId} cannot use the identity provider: ${message}.`, { nodeId }),
     ),
   );
-  const affectsLinks = reports.some(({ providerFailures }) => providerFailures?.some((one) => one.isBetweenNodes));
-  if (!affectsLinks) return [...found, ...ofNodes];
+  if (!isProviderBlockingLinks(reports)) return [...found, ...ofNodes];
   const remedy = causes['identity-provider'].advice;
   const others = ofNodes.filter(({ cause }) => !networkCauses.includes(cause));
   return [...found, ...others.map((one) => (one.cause === 'no-quorum' ? { ...one, remedy } : one))];

@@ -102,7 +102,8 @@ export function formatTable(results: readonly CellResult[]): string {
 /** A broken link has two ends, and its finding can belong to the other one. */
 function namesNode(finding: DoctorFinding, nodeId: number): boolean {
   if (finding.nodeId === nodeId) return true;
-  return finding.cause === 'network-partition' && new RegExp(`(node|controller) ${nodeId}\\b`).test(finding.problem);
+  const isOfLink = ['network-partition', 'node-unresponsive'].includes(finding.cause);
+  return isOfLink && new RegExp(`(node|controller) ${nodeId}\\b`).test(finding.problem);
 }
 
 function isSameCell(one: Cell, other: Cell): boolean {
