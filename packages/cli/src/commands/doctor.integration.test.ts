@@ -73,6 +73,33 @@ test.each([
   await expect.poll(probe, { timeout: 60_000 }).toEqual(expected);
 });
 
+test.each([
+  { name: 'one connection at once', isClosed: (connection: number) => connection === 2 },
+  {
+    name: 'a connection after ApiVersions, and all later ones at once',
+    isClosed: (connection: number) => connection > 2,
+  },
+])('a proxy that closes $name is not a starting broker', async ({ isClosed }) => {
+  await using cluster = await createCluster();
+  // The first connection only tests TCP, and the second has the query.
+  let connections = 0;
+  const proxy = createServer((socket) => {
+    const connection = ++connections;
+    const upstream = connect(must(cluster.brokers[0]).port, '127.0.0.1');
+    for (const stream of [socket, upstream]) stream.on('error', () => stream.destroy());
+    upstream.pipe(socket);
+    socket.on('close', () => upstream.destroy());
+    socket.on('data', (request: Buffer) => {
+      if (isClosed(connection) || request.readInt16BE(4) === DescribeCluster.key) socket.end();
+      else upstream.write(request);
+    });
+  });
+  onTestFinished(() => void proxy.close());
+  const address = { host: '127.0.0.1', port: await portOf(proxy) };
+  const { probe } = await probeAddress(address, { bootstrapServer: '', timeout: '30000' });
+  expect(probe.kind).not.toBe('starting');
+});
+
 test('doctor names each client that uses an API version that Kafka 4 has removed', async () => {
   await using cluster = await createCluster();
   for (const clientId of ['billing', 'audit']) {

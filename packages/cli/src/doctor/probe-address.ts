@@ -20,11 +20,11 @@ export async function probeAddress(address: Address, flags: CommonFlags): Promis
   const { probe } = found;
   if (probe.kind === 'timeout') return { probe: { ...probe, isConnected: true } };
   if (probe.kind !== 'failed' && probe.kind !== 'tlsFailed') return found;
-  const mismatch = await detectProtocol(kafka, address, { usesTls: flags.tls !== undefined, timeoutMs });
+  const mismatch = await detectProtocol(kafka, address, flags, timeoutMs);
   if (mismatch !== undefined) return { probe: mismatch };
   // A broker that waits for the quorum responds to ApiVersions, and closes the connection on any other request.
   const isStarting =
-    probe.message.includes('closed the connection') && (await servesApiVersions(address, flags, timeoutMs));
+    /closed the connection(?! immediately)/.test(probe.message) && (await servesApiVersions(address, flags, timeoutMs));
   return isStarting ? { probe: { kind: 'starting' } } : found;
 }
 
@@ -61,19 +61,20 @@ async function probeTcp(address: Address, timeoutMs: number): Promise<ProbeResul
 async function detectProtocol(
   kafka: Kafka,
   address: Address,
-  { usesTls, timeoutMs }: { readonly usesTls: boolean; readonly timeoutMs: number },
+  { tls, sasl }: CommonFlags,
+  timeoutMs: number,
 ): Promise<ProbeResult | undefined> {
   const { mechanisms } = await kafka.cluster
     .requestOnce(routeTo.anyBroker, SaslHandshake, { mechanism: '' })
     .catch(() => ({ mechanisms: [] }));
-  if (mechanisms.length > 0) return { kind: 'sasl', mechanisms };
+  if (sasl === undefined && mechanisms.length > 0) return { kind: 'sasl', mechanisms };
   if (await servesHttp(address, timeoutMs)) return { kind: 'http' };
   const options = { ...address, lookup: isolatedLookup, rejectUnauthorized: false };
   const secure = await open(() => connectWithTls(options), 'secureConnect', timeoutMs);
   secure.socket.destroy();
   // A TLS server that requires a client certificate responds with a TLS alert.
   const servesTls = secure.error === undefined || secure.error.includes('ALERT');
-  if (servesTls === usesTls) return undefined;
+  if (servesTls === (tls !== undefined)) return undefined;
   return { kind: servesTls ? 'tls' : 'plaintext' };
 }
 

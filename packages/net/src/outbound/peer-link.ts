@@ -337,8 +337,8 @@ export class PeerLink {
     const { tls, sasl } = this.#options.security ?? {};
     const isRejected = !this.#hasServed && this.#inFlight.length > 0;
     let hint = '';
-    if (isRejected && this.#state === 'negotiating' && tls === undefined)
-      hint = ' immediately: the listener may require TLS';
+    if (isRejected && this.#state === 'negotiating')
+      hint = tls === undefined ? ' immediately: the listener may require TLS' : ' immediately';
     if (isRejected && this.isReady && sasl === undefined)
       hint = ' on the first request: the listener may require SASL, or the broker may have no active controller';
     this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection${hint}`));
