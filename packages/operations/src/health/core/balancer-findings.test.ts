@@ -60,8 +60,9 @@ test.for([
   expect(withDrainAdvice(finding('node-down', 'It is down.', { nodeId }), examination).remedy).toContain(advice);
 });
 
-test('a drained broker that is slow but has sent its report gets no advice to unregister it', () => {
-  const reports = [{ nodeId: 3, brokers: [], voters: [] } as Partial<NodeReport> as NodeReport];
+test('a drained broker that is slow but not fenced gets no advice to unregister it', () => {
+  const brokers = [{ id: 3, address: { host: 'kafka-3', port: 9092 }, isFenced: false }];
+  const reports = [{ brokers, voters: [] } as Partial<NodeReport> as NodeReport];
   const examination = { bootstrap: [], brokers: [], reports, balancer: { ...idle, drainedBrokers: [3] } };
   const slow = finding('node-unresponsive', 'It is slow.', { nodeId: 3 });
   expect(withDrainAdvice(slow, examination)).toBe(slow);

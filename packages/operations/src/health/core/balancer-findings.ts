@@ -3,7 +3,7 @@ import { uncordonCommand, waitProblem, workText } from '../../balancer/core/bala
 import type { BalancerView, BalancerWait } from '../../views/balancer.ts';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
-import { hasResponded, newestReport, type Examination } from './examination.ts';
+import { newestReport, type Examination } from './examination.ts';
 
 export function balancerFindings(examination: Examination): Finding[] {
   const { balancer } = examination;
@@ -30,7 +30,8 @@ export function balancerFindings(examination: Examination): Finding[] {
 export function withDrainAdvice(found: Finding, examination: Examination): Finding {
   const { balancer, reports } = examination;
   const { cause, nodeId = -1 } = found;
-  const isDown = (cause === 'node-down' || cause === 'node-unresponsive') && !hasResponded(nodeId, examination);
+  const isUnfenced = newestReport(examination)?.brokers.some(({ id, isFenced }) => id === nodeId && !isFenced) === true;
+  const isDown = (cause === 'node-down' || cause === 'node-unresponsive') && !isUnfenced;
   const isController = reports.some(({ voters }) => voters.some(({ id }) => id === nodeId));
   if (!isDown || isController || balancer?.drainedBrokers.includes(nodeId) !== true) return found;
   return {

@@ -264,6 +264,15 @@ test.each([
   expect(blamed([report(1, { brokers })])).toEqual([expected]);
 });
 
+test('an isolated node is named also if it does not know the active controller, or others still take it for that', () => {
+  const failed = { 1: timeout, 2: timeout };
+  const outdated = report(3, { leaderId: -1, voters: report(3, {}, failed).voters.slice(1) }, failed);
+  expect(blamed([outdated])).toEqual(['network-partition 3']);
+  const followers = [1, 2].map((id) => report(id, { leaderId: 3 }));
+  const reports = [...followers, report(3, { leaderId: -1 }, failed)];
+  expect(problems({ reports })).toEqual([expect.stringContaining('network-partition: Node 3 is running')]);
+});
+
 test('a broker that accepts the connection of the observer and responds only to its peers is unresponsive', () => {
   const seen = (probe: ProbeResult): string[] =>
     blamed([], { brokers: [broker(1), broker(2), broker(3, { probe })], reports: [report(1), report(2)] });

@@ -1,6 +1,6 @@
 /** Everything that an observer knows about a cluster: the result of probing each address, and the nodes' reports. */
 import type { BalancerView } from '../../views/balancer.ts';
-import type { NodeReport, PartitionSummary, Peer } from './node-report.ts';
+import type { NodeReport, PartitionSummary } from './node-report.ts';
 import type { Address, ProbeResult } from './probe.ts';
 
 export interface BootstrapServer {
@@ -34,12 +34,6 @@ export interface Examination {
 /** Returns true if the observer has queried the brokers, and false if it is a node that has only its own report. */
 export function isClusterWide({ bootstrap, brokers }: Examination): boolean {
   return bootstrap.length + brokers.length > 0;
-}
-
-/** Returns true if the node has sent its report, or has responded to a probe of another node. */
-export function hasResponded(id: number, { reports }: Examination): boolean {
-  const isResponse = (peer: Peer): boolean => peer.id === id && peer.probe?.kind === 'ok';
-  return reports.some(({ nodeId, brokers, voters }) => nodeId === id || [...brokers, ...voters].some(isResponse));
 }
 
 /** Returns true if the node is in contact with a quorum leader, or is a leader that can reach a majority. */

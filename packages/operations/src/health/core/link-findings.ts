@@ -10,7 +10,8 @@ import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import { starvedNodes } from './cpu-findings.ts';
-import { hasResponded, type Examination } from './examination.ts';
+import type { Examination } from './examination.ts';
+import type { Peer } from './node-report.ts';
 import { duration, joined, numbered } from './phrases.ts';
 import { behavior } from './probe.ts';
 import { isProviderBlockingLinks } from './provider-findings.ts';
@@ -49,6 +50,12 @@ export function failedLinks(examination: Examination): FailedLink[] {
     }),
   );
   return [...probes, ...fetches];
+}
+
+/** Returns true if the node has sent its report, or has responded to a probe of another node. */
+function hasResponded(id: number, { reports }: Examination): boolean {
+  const isResponse = (peer: Peer): boolean => peer.id === id && peer.probe?.kind === 'ok';
+  return reports.some(({ nodeId, brokers, voters }) => nodeId === id || [...brokers, ...voters].some(isResponse));
 }
 
 /** Returns the nodes at the other end of a node's failed links. */

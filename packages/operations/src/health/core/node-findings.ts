@@ -189,10 +189,10 @@ function isolationFinding({ nodeId, voters }: NodeReport, { examination, links }
       ? []
       : [`controller ${id} at ${addressText(address)} ${behavior(probe)}`],
   );
-  // The active controller needs its links to all voters. Other nodes need only the link to it.
-  const leaderId = newestReport(examination)?.leaderId;
+  // Only the link to the active controller matters, unless the node is that controller or does not know it.
+  const leader = voters.find(({ id }) => id === newestReport(examination)?.leaderId && id !== nodeId);
   const needed = links.filter(
-    ({ from, to, cause }) => from === nodeId && cause === 'network-partition' && [from, to].includes(leaderId ?? -1),
+    ({ from, to, cause }) => from === nodeId && cause === 'network-partition' && to === (leader?.id ?? to),
   );
   if (failures.length === 0 || needed.length === 0) {
     const problem = `Node ${nodeId} can reach the active controller, but it receives no metadata from it.`;
