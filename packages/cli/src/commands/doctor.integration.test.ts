@@ -97,7 +97,15 @@ test.each([
   onTestFinished(() => void proxy.close());
   const address = { host: '127.0.0.1', port: await portOf(proxy) };
   const { probe } = await probeAddress(address, { bootstrapServer: '', timeout: '30000' });
-  expect(probe.kind).not.toBe('starting');
+  expect(probe.kind).toBe('failed');
+});
+
+test('a listener that closes the connections in their TLS handshake is neither starting nor plaintext', async () => {
+  const full = createServer((socket) => socket.on('error', () => undefined).once('data', () => socket.end()));
+  onTestFinished(() => void full.close());
+  const address = { host: '127.0.0.1', port: await portOf(full) };
+  const { probe } = await probeAddress(address, { bootstrapServer: '', timeout: '30000', tls: {} });
+  expect(probe).toEqual({ kind: 'failed', message: expect.stringContaining('closed the connection immediately') });
 });
 
 test('doctor names each client that uses an API version that Kafka 4 has removed', async () => {

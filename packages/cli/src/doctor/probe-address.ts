@@ -28,7 +28,11 @@ export async function probeAddress(address: Address, flags: CommonFlags): Promis
   return isStarting ? { probe: { kind: 'starting' } } : found;
 }
 
-async function servesApiVersions(address: Address, { tls }: CommonFlags, timeoutMs: number): Promise<boolean> {
+async function servesApiVersions(
+  address: Address,
+  { tls }: Pick<CommonFlags, 'tls'>,
+  timeoutMs: number,
+): Promise<boolean> {
   await using kafka = createClient(addressText(address), timeoutMs, { tls });
   return await kafka.cluster.requestOnce(routeTo.anyBroker, ApiVersions, {}, { maxVersion: 2 }).then(
     () => true,
@@ -74,8 +78,9 @@ async function detectProtocol(
   secure.socket.destroy();
   // A TLS server that requires a client certificate responds with a TLS alert.
   const servesTls = secure.error === undefined || secure.error.includes('ALERT');
-  if (servesTls === (tls !== undefined)) return undefined;
-  return { kind: servesTls ? 'tls' : 'plaintext' };
+  if (tls === undefined) return servesTls ? { kind: 'tls' } : undefined;
+  // A TLS listener at its connection limit ends a handshake too, so only a plaintext response is proof.
+  return !servesTls && (await servesApiVersions(address, {}, timeoutMs)) ? { kind: 'plaintext' } : undefined;
 }
 
 async function servesHttp(address: Address, timeoutMs: number): Promise<boolean> {

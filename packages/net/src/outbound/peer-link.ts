@@ -336,9 +336,8 @@ export class PeerLink {
   #onEnd(): void {
     const { tls, sasl } = this.#options.security ?? {};
     const isRejected = !this.#hasServed && this.#inFlight.length > 0;
-    let hint = '';
-    if (isRejected && this.#state === 'negotiating')
-      hint = tls === undefined ? ' immediately: the listener may require TLS' : ' immediately';
+    let hint = this.#state === 'connecting' || this.#state === 'negotiating' ? ' immediately' : '';
+    if (isRejected && this.#state === 'negotiating' && tls === undefined) hint += ': the listener may require TLS';
     if (isRejected && this.isReady && sasl === undefined)
       hint = ' on the first request: the listener may require SASL, or the broker may have no active controller';
     this.#fail(new NetworkError('closed', `${this.#peerName} closed the connection${hint}`));
