@@ -60,10 +60,14 @@ test.for([
   expect(withDrainAdvice(finding('node-down', 'It is down.', { nodeId }), examination).remedy).toContain(advice);
 });
 
-test('a drained broker that is slow but not fenced gets no advice to unregister it', () => {
-  const brokers = [{ id: 3, address: { host: 'kafka-3', port: 9092 }, isFenced: false }];
-  const reports = [{ brokers, voters: [] } as Partial<NodeReport> as NodeReport];
+test.each([
+  { name: 'is not fenced', nodeId: 1, isFenced: false, isAdvised: false },
+  { name: 'has sent its report', nodeId: 3, isFenced: true, isAdvised: false },
+  { name: 'is fenced and silent', nodeId: 1, isFenced: true, isAdvised: true },
+])('an unresponsive drained broker that $name may be unregistered: $isAdvised', ({ nodeId, isFenced, isAdvised }) => {
+  const brokers = [{ id: 3, address: { host: 'kafka-3', port: 9092 }, isFenced }];
+  const reports = [{ nodeId, brokers, voters: [] } as Partial<NodeReport> as NodeReport];
   const examination = { bootstrap: [], brokers: [], reports, balancer: { ...idle, drainedBrokers: [3] } };
-  const slow = finding('node-unresponsive', 'It is slow.', { nodeId: 3 });
-  expect(withDrainAdvice(slow, examination)).toBe(slow);
+  const { remedy } = withDrainAdvice(finding('node-unresponsive', 'It is slow.', { nodeId: 3 }), examination);
+  expect(remedy.includes('unregister')).toBe(isAdvised);
 });

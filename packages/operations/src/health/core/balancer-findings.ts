@@ -31,7 +31,8 @@ export function withDrainAdvice(found: Finding, examination: Examination): Findi
   const { balancer, reports } = examination;
   const { cause, nodeId = -1 } = found;
   const isUnfenced = newestReport(examination)?.brokers.some(({ id, isFenced }) => id === nodeId && !isFenced) === true;
-  const isDown = (cause === 'node-down' || cause === 'node-unresponsive') && !isUnfenced;
+  const isRunning = isUnfenced || reports.some((report) => report.nodeId === nodeId);
+  const isDown = cause === 'node-down' || (cause === 'node-unresponsive' && !isRunning);
   const isController = reports.some(({ voters }) => voters.some(({ id }) => id === nodeId));
   if (!isDown || isController || balancer?.drainedBrokers.includes(nodeId) !== true) return found;
   return {

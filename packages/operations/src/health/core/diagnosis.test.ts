@@ -248,6 +248,12 @@ test.each<[ProbeResult, boolean, string]>([
   expect(diagnoseNode(report(1, { brokers })).map((one) => one.cause)).toEqual([cause]);
 });
 
+test('a broker that shuts down between the probes of its peers and of the observer is fenced', () => {
+  const stopping = report(1).brokers.map((one) => (one.id === 3 ? { ...one, isShuttingDown: true } : one));
+  const brokers = [broker(1), broker(2), broker(3, { probe: { kind: 'connectionRefused' } })];
+  expect(blamed([], { brokers, reports: [report(1, { brokers: stopping }), report(2)] })).toEqual(['broker-fenced 3']);
+});
+
 test('a blocked broker port is a network fault, also if the observer cannot reach it', () => {
   const reports = [withBrokerProbes(1, { 3: timeout }), withBrokerProbes(2, { 3: timeout })];
   expect(blamed(reports)).toEqual(['network-partition 3']);
@@ -264,7 +270,7 @@ test.each([
   expect(blamed([report(1, { brokers })])).toEqual([expected]);
 });
 
-test('an isolated node is named also if it does not know the active controller, or others still take it for that', () => {
+test('an isolated node is named also if it does not know the active controller, or was that controller', () => {
   const failed = { 1: timeout, 2: timeout };
   const outdated = report(3, { leaderId: -1, voters: report(3, {}, failed).voters.slice(1) }, failed);
   expect(blamed([outdated])).toEqual(['network-partition 3']);

@@ -141,9 +141,9 @@ function nodeFinding(
     if (found !== undefined && !isLeaderFaulty) return found;
   }
   // A controlled shutdown closes the listener once the broker is fenced, which the metadata can show later.
-  const hasShutDown = asBroker.some(
-    (one) => one.isShuttingDown === true && !responds(one) && one.probe.kind !== 'timeout',
-  );
+  const hasShutDown =
+    asBroker.some(({ isShuttingDown }) => isShuttingDown === true) &&
+    probes.some((one) => !responds(one) && one.probe.kind !== 'timeout');
   if (broker?.isFenced === true || hasShutDown) {
     const state = report?.brokerState === undefined ? '' : ` (state: ${report.brokerState})`;
     return finding('broker-fenced', `Broker ${nodeId} is running${state} but fenced, so it serves no clients.`, {
