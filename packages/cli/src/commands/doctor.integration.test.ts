@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { must } from '@tidelog/base';
 import { pause } from '@tidelog/base/testing';
 import { Kafka } from '@tidelog/client';
-import { DescribeCluster, DescribeNode, Produce, RequestHeader } from '@tidelog/protocol';
+import { DescribeCluster, DescribeNode, Metadata, Produce, RequestHeader } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { probeAddress } from '../doctor/probe-address.ts';
@@ -21,6 +21,25 @@ afterEach(() => {
 async function portOf(server: Server): Promise<number> {
   await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', listening));
   return (server.address() as AddressInfo).port;
+}
+
+/** Starts a proxy that decides on each request. Its connections are numbered from 1. */
+async function proxyTo(broker: string, decide: (apiKey: number, connection: number) => 'pass' | 'drop' | 'close') {
+  let connections = 0;
+  const proxy = createServer((socket) => {
+    const connection = ++connections;
+    const upstream = connect(Number(broker.split(':').at(-1)), '127.0.0.1');
+    for (const stream of [socket, upstream]) stream.on('error', () => stream.destroy());
+    upstream.pipe(socket);
+    socket.on('close', () => upstream.destroy());
+    socket.on('data', (request: Buffer) => {
+      const action = decide(request.readInt16BE(4), connection);
+      if (action === 'pass') upstream.write(request);
+      if (action === 'close') socket.end();
+    });
+  });
+  onTestFinished(() => void proxy.close());
+  return { host: '127.0.0.1', port: await portOf(proxy) };
 }
 
 async function findings(addresses: string, ...more: readonly string[]): Promise<string> {
@@ -60,15 +79,7 @@ test.each([
   { api: DescribeNode, expected: { probe: { kind: 'ok' }, clusterId: expect.any(String), brokers: expect.any(Array) } },
 ])('a broker that is too slow for $api.name is not starting', async ({ api, expected }) => {
   await using cluster = await createCluster();
-  const proxy = createServer((socket) => {
-    const upstream = connect(must(cluster.brokers[0]).port, '127.0.0.1');
-    for (const stream of [socket, upstream]) stream.on('error', () => stream.destroy());
-    upstream.pipe(socket);
-    socket.on('close', () => upstream.destroy());
-    socket.on('data', (request: Buffer) => request.readInt16BE(4) === api.key || upstream.write(request));
-  });
-  onTestFinished(() => void proxy.close());
-  const address = { host: '127.0.0.1', port: await portOf(proxy) };
+  const address = await proxyTo(cluster.bootstrap, (apiKey) => (apiKey === api.key ? 'drop' : 'pass'));
   const probe = () => probeAddress(address, { bootstrapServer: '', timeout: '1500' });
   await expect.poll(probe, { timeout: 60_000 }).toEqual(expected);
 });
@@ -82,20 +93,9 @@ test.each([
 ])('a proxy that closes $name is not a starting broker', async ({ isClosed }) => {
   await using cluster = await createCluster();
   // The first connection only tests TCP, and the second has the query.
-  let connections = 0;
-  const proxy = createServer((socket) => {
-    const connection = ++connections;
-    const upstream = connect(must(cluster.brokers[0]).port, '127.0.0.1');
-    for (const stream of [socket, upstream]) stream.on('error', () => stream.destroy());
-    upstream.pipe(socket);
-    socket.on('close', () => upstream.destroy());
-    socket.on('data', (request: Buffer) => {
-      if (isClosed(connection) || request.readInt16BE(4) === DescribeCluster.key) socket.end();
-      else upstream.write(request);
-    });
-  });
-  onTestFinished(() => void proxy.close());
-  const address = { host: '127.0.0.1', port: await portOf(proxy) };
+  const address = await proxyTo(cluster.bootstrap, (apiKey, connection) =>
+    isClosed(connection) || apiKey === DescribeCluster.key ? 'close' : 'pass',
+  );
   const { probe } = await probeAddress(address, { bootstrapServer: '', timeout: '30000' });
   expect(probe.kind).toBe('failed');
 });
@@ -160,6 +160,13 @@ test('doctor reports missing and invalid SASL credentials, and accepts valid one
   };
   expect(await as('hush')).toMatch(/No (other )?problems found/);
   expect(await as('wrong')).toContain('rejected the credentials');
+
+  // A broker that waits for the quorum can accept the credentials before it closes the connection.
+  const gated: number[] = [DescribeCluster.key, Metadata.key];
+  const waiting = await proxyTo(nodes.brokerAddress(1), (apiKey) => (gated.includes(apiKey) ? 'close' : 'pass'));
+  const sasl = { mechanism: 'SCRAM-SHA-512', username: 'admin', password: 'hush' } as const;
+  const { probe } = await probeAddress(waiting, { bootstrapServer: '', timeout: '30000', sasl });
+  expect(probe.kind).toBe('starting');
 });
 
 test('doctor reports the state as unknown if the user may not read the health reports', async () => {
