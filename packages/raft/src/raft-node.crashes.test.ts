@@ -1,8 +1,10 @@
 /** Interrupts a node between two writes whose order matters. */
-import { must, type MemoryDisk } from '@tidelog/base';
+import { MemoryDisk, must } from '@tidelog/base';
 import { atEachStep } from '@tidelog/log/testing';
+import { Vote } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
-import { Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
+import { readVoteResponse, writeVoteRequest } from './rpc/vote.ts';
+import { dirId, longTimeouts, Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
 
 /** Each member keeps only its latest snapshot. */
 const config = { ...shortTimeouts, retentionBytes: 0 };
@@ -103,4 +105,18 @@ test('a follower appends nothing until it has truncated its diverged records', a
   former.world.disk.fault = undefined;
   await quorum.replicatedToAll('b');
   expect([former.recorder.values, former.fixture.failures]).toEqual([['a', 'b'], []]);
+});
+
+test('a vote on a new disk survives a power cut, although the log is empty', async () => {
+  const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
+  const disk = new MemoryDisk({ syncsPerDirectory: true });
+  const voter = await quorum.open(1, disk);
+  const ballot = { epoch: 7, candidate: { id: 2, directoryId: dirId(2) }, voter: undefined, preVote: false };
+  const request = writeVoteRequest({ kind: 'vote', ...ballot, lastEpoch: 0, lastOffset: 0 }, 'test-cluster');
+  const to = { nodeId: 1, host: 'localhost', port: 9091 };
+  const response = await quorum.resultOf(quorum.transport.send({ to, api: Vote, request, timeoutMs: 1000 }));
+  expect(readVoteResponse(response).granted).toBe(true);
+  await quorum.kill(voter);
+  const { fixture } = await quorum.open(1, disk);
+  expect(fixture.node.state()).toMatchObject({ leaderEpoch: 7, votedId: 2 });
 });

@@ -6,6 +6,7 @@
  * While the node cannot write its state, it is *suspended*: it sends nothing and rejects requests, so the other voters
  * treat it as crashed. The process keeps running and reports the cause in `state().diskFault`.
  */
+import { dirname } from 'node:path';
 import { assert, noMetrics, toError, TransferSize, type Chunks, type DiskError } from '@tidelog/base';
 import { batchHeaderLength, ErrorCode } from '@tidelog/protocol';
 import type { OffsetAndEpoch } from './core/epoch-cache.ts';
@@ -323,6 +324,8 @@ export class RaftNode {
     // A killed process can leave records that exist only in the page cache. Sync them now, because the core treats the
     // whole initial log as durable and acknowledges it to the leader.
     await log.flush();
+    // Flushing an empty log syncs nothing, but its directory must be durable before it holds a vote or a snapshot.
+    await world.disk.syncDirectory(dirname(log.path));
     const core = new RaftCore({
       local: { id: nodeId, directoryId },
       listenerName,
