@@ -21,7 +21,6 @@ async function produce(fixture: LogFixture, value = 'value'): Promise<void> {
 async function journaled(options: FixtureOptions = {}): Promise<LogFixture> {
   const config = { flushBeforeAck: true, ...options.config };
   const fixture = await LogFixture.open({ seed: 1, syncsPerDirectory: true, ...options, config });
-  await fixture.world.disk.syncDirectory('/');
   for (const value of ['first', 'second', 'third']) await produce(fixture, value);
   expect(journalOf(fixture)).toHaveLength(1);
   return fixture;

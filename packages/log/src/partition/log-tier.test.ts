@@ -509,7 +509,6 @@ test('a power failure at any step of setting the segments aside is not a loss', 
     const { fixture, log } = await open({ syncsPerDirectory: true, config: { remoteStorageEnable: false } });
     const { world } = fixture;
     await world.run(fixture.store.checkpoint());
-    await world.run(world.disk.syncDirectory('/'));
     let left = step;
     world.disk.fault = () => (left-- <= 0 ? 'EIO' : undefined);
     await world.run(log.truncateFullyAndStartAt(9, { setsAside: true }));

@@ -28,7 +28,6 @@ class Moving {
       await fixture.write();
     }
     await fixture.world.run(moving.log.flush());
-    await fixture.world.run(fixture.world.disk.syncDirectory('/'));
     moving.log.updateHighWatermark(6);
     moving.log.incrementLogStartOffset(1, 'test');
     await fixture.world.run(fixture.store.checkpoint());

@@ -64,3 +64,23 @@ test('a checkpoint waits for the truncation that its offsets reflect', () =>
     expect(isEarly).toBe(false);
     return hasRun;
   }));
+
+test.each(['/data', '/var/lib/tidelog'])(
+  'a synced record in the new directory %s survives a power cut',
+  async (path) => {
+    const fixture = await LogFixture.open({ directories: [path], syncsPerDirectory: true });
+    await fixture.put(fixture.log(), ['synced']);
+    await fixture.world.run(fixture.log().flush());
+    expect((await fixture.crash()).logEndOffset).toBe(1);
+  },
+);
+
+test('a log directory opens although its parents cannot be synced', async () => {
+  const path = '/home/user/data';
+  const fixture = new LogFixture({ directories: [path] });
+  fixture.world.disk.fault = (operation, synced) =>
+    operation === 'syncDirectory' && !synced.startsWith(path) ? 'EACCES' : undefined;
+  await fixture.openStore();
+  await fixture.put(fixture.log(), ['a']);
+  expect((await fixture.restart()).logEndOffset).toBe(1);
+});

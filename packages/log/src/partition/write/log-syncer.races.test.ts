@@ -20,7 +20,6 @@ async function setUp(config: Partial<LogConfig> = {}) {
     syncsPerDirectory: true,
   });
   const { world, store } = fixture;
-  await world.disk.syncDirectory('/');
   const log = fixture.log();
   const produce = (producerId: number): Promise<void> => {
     const records = [{ key: Buffer.of(producerId), value: Buffer.from(value), timestamp: world.clock.wall() }];
