@@ -1,9 +1,10 @@
 /** Interrupts a node between two writes whose order matters. */
-import { MemoryDisk, must } from '@tidelog/base';
+import { MemoryDisk, must, zeroUuid } from '@tidelog/base';
 import { atEachStep } from '@tidelog/log/testing';
 import { Vote } from '@tidelog/protocol';
 import { expect, test, vi } from 'vitest';
 import { readVoteResponse, writeVoteRequest } from './rpc/vote.ts';
+import { formatMetadataDirectory } from './storage/format.ts';
 import { dirId, longTimeouts, Quorum, shortTimeouts, staticVoters, type Member } from './testing/test-quorum.ts';
 
 /** Each member keeps only its latest snapshot. */
@@ -107,16 +108,36 @@ test('a follower appends nothing until it has truncated its diverged records', a
   expect([former.recorder.values, former.fixture.failures]).toEqual([['a', 'b'], []]);
 });
 
-test('a vote on a new disk survives a power cut, although the log is empty', async () => {
-  const quorum = new Quorum(staticVoters(1, 2, 3), longTimeouts);
-  const disk = new MemoryDisk({ syncsPerDirectory: true });
-  const voter = await quorum.open(1, disk);
-  const ballot = { epoch: 7, candidate: { id: 2, directoryId: dirId(2) }, voter: undefined, preVote: false };
-  const request = writeVoteRequest({ kind: 'vote', ...ballot, lastEpoch: 0, lastOffset: 0 }, 'test-cluster');
+/** Requests the vote of node 1 in epoch 7. */
+async function isGranted(quorum: Quorum, candidateId: number): Promise<boolean> {
+  const candidate = { id: candidateId, directoryId: quorum.voters.kind === 'static' ? zeroUuid : dirId(candidateId) };
+  const ballot = { epoch: 7, candidate, voter: undefined, preVote: false, lastEpoch: 0, lastOffset: 0 };
+  const request = writeVoteRequest({ kind: 'vote', ...ballot }, 'test-cluster');
   const to = { nodeId: 1, host: 'localhost', port: 9091 };
-  const response = await quorum.resultOf(quorum.transport.send({ to, api: Vote, request, timeoutMs: 1000 }));
-  expect(readVoteResponse(response).granted).toBe(true);
-  await quorum.kill(voter);
-  const { fixture } = await quorum.open(1, disk);
-  expect(fixture.node.state()).toMatchObject({ leaderEpoch: 7, votedId: 2 });
-});
+  return readVoteResponse(await quorum.resultOf(quorum.transport.send({ to, api: Vote, request, timeoutMs: 1000 })))
+    .granted;
+}
+
+test.each(['static', 'dynamic'])('the first vote in a %s quorum survives a kill at any step and a power cut', (kind) =>
+  atEachStep(async (step) => {
+    const isDynamic = kind === 'dynamic';
+    const quorum = new Quorum(isDynamic ? { kind: 'bootstrap', servers: [] } : staticVoters(1, 2, 3), longTimeouts);
+    const disk = new MemoryDisk({ syncsPerDirectory: true });
+    const voters = [1, 2, 3].map((id) => {
+      return { id, directoryId: dirId(id), endpoints: [{ name: 'CONTROLLER', host: 'localhost', port: 9090 + id }] };
+    });
+    const format = { world: quorum.worldOf(1, disk), metadataDir: '/a/__cluster_metadata-0', voters, records: [] };
+    if (isDynamic) await formatMetadataDirectory({ ...format, isDynamic });
+    let voter = await quorum.open(1, disk);
+    const hasFailed = failFrom(disk, step);
+    await isGranted(quorum, 2).catch(() => undefined);
+    const isInterrupted = hasFailed();
+    if (isInterrupted) voter = await restart(quorum, voter);
+    disk.fault = undefined;
+    expect(await isGranted(quorum, 2)).toBe(true);
+    await quorum.kill(voter);
+    await quorum.open(1, disk);
+    expect(await isGranted(quorum, 3)).toBe(false);
+    return isInterrupted;
+  }),
+);

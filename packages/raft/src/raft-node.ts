@@ -324,8 +324,8 @@ export class RaftNode {
     // A killed process can leave records that exist only in the page cache. Sync them now, because the core treats the
     // whole initial log as durable and acknowledges it to the leader.
     await log.flush();
-    // Flushing an empty log syncs nothing, but its directory must be durable before it holds a vote or a snapshot.
-    await world.disk.syncDirectory(dirname(log.path));
+    // Flushing an empty log syncs nothing, but its directory must be durable, with any vote or snapshot that it holds.
+    for (const path of [log.path, dirname(log.path)]) await world.disk.syncDirectory(path);
     const core = new RaftCore({
       local: { id: nodeId, directoryId },
       listenerName,
