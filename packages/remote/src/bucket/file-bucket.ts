@@ -7,6 +7,7 @@ import {
   BucketError,
   DiskError,
   mapConcurrently,
+  syncAncestors,
   type Bucket,
   type BucketCallOptions,
   type Disk,
@@ -54,8 +55,8 @@ export class FileBucket implements Bucket {
       if (!(await this.#exists(this.#root)) && (await this.#exists(dirname(this.#root)))) {
         await disk.makeDirectoryAsync(this.#root);
         disk.makePrivate(this.#root);
-        await disk.syncDirectory(dirname(this.#root));
       }
+      await syncAncestors(disk, this.#root);
       const uploads = join(this.#root, uploadsDirectory);
       for (const name of (await this.#exists(uploads)) ? await disk.listAsync(uploads) : []) {
         const modifiedMs = (await disk.statAsync(join(uploads, name)))?.modifiedMs ?? Infinity;

@@ -126,9 +126,10 @@ test('a file: bucket is created only if its parent exists, and is not recreated 
   await expect(bucket.put('a/key', body)).rejects.toMatchObject({ kind: 'noBucket' });
 });
 
-test('an object in a file: bucket survives a power failure once its upload has completed', async () => {
+test.each(['/mnt', '/mnt/bucket'])('an uploaded object survives a power failure, although %s is new', async (path) => {
   const world = new TestWorld(1, { syncsPerDirectory: true });
-  const bucket = await openBucket(world, { url: 'file:///bucket' });
+  world.disk.makeDirectory(path);
+  const bucket = await openBucket(world, { url: 'file:///mnt/bucket' });
   await bucket.put('topics/id/0/key', body);
   world.disk.crash(world.random);
   expect(String(await bucket.get('topics/id/0/key'))).toBe('content');

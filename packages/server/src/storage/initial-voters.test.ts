@@ -39,6 +39,15 @@ test('a standalone controller is formatted as the initial voter of its quorum', 
   expect(readIdentity(on.disk, '/data')).toMatchObject({ clusterId: 'cluster', nodeId: 1 });
 });
 
+test('the formatted directories survive a power cut', async () => {
+  const on = { ...world(), disk: new MemoryDisk({ syncsPerDirectory: true }) };
+  await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: initial(1) });
+  on.disk.crash(on.random);
+  for (const path of [checkpoint, '/meta/meta.properties', '/data/meta.properties']) {
+    expect(on.disk.stat(path), path).toBeDefined();
+  }
+});
+
 test("an initial controller's metadata directory gets the directory ID from the voter list", async () => {
   const on = world();
   await formatNode({ world: on, config: config(), clusterId: 'cluster', initialVoters: initial(1) });

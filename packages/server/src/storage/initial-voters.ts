@@ -4,7 +4,7 @@
  * later has no such snapshot and fetches the voter set from the leader.
  */
 import type { Voter } from '@tidelog/config';
-import { isLoopback, metadataTopic, randomUuid, zeroUuid, type Uuid, type World } from '@tidelog/base';
+import { isLoopback, metadataTopic, randomUuid, syncAncestors, zeroUuid, type Uuid, type World } from '@tidelog/base';
 import { formatMetadataDirectory, type FormatOptions } from '@tidelog/raft';
 import type { NodeConfig } from '../config/node-config.ts';
 import { controllerEndpoints } from '../controller-endpoints.ts';
@@ -34,12 +34,16 @@ export async function formatNode({
   const { nodeId, metadataLogDir } = config;
   const { disk, random } = world;
   const directories = [...new Set([...config.logDirs, metadataLogDir])];
-  const storage = { disk, random, nodeId, logDirs: directories, clusterId };
-  if (initialVoters.kind === 'none' || readIdentity(disk, metadataLogDir) !== undefined) return formatStorage(storage);
-  const { directoryId, voters } = votersOf(config, initialVoters, randomUuid(random));
-  const metadataDir = `${metadataLogDir}/${metadataTopic}-0`;
-  await formatMetadataDirectory({ world, metadataDir, voters, isDynamic: true, records: [] });
-  return formatStorage({ ...storage, directoryIds: new Map([[metadataLogDir, directoryId]]) });
+  const directoryIds = new Map<string, Uuid>();
+  if (initialVoters.kind !== 'none' && readIdentity(disk, metadataLogDir) === undefined) {
+    const { directoryId, voters } = votersOf(config, initialVoters, randomUuid(random));
+    const metadataDir = `${metadataLogDir}/${metadataTopic}-0`;
+    await formatMetadataDirectory({ world, metadataDir, voters, isDynamic: true, records: [] });
+    directoryIds.set(metadataLogDir, directoryId);
+  }
+  const storage = formatStorage({ disk, random, nodeId, logDirs: directories, clusterId, directoryIds });
+  for (const { path } of storage.identities) await syncAncestors(disk, path);
+  return storage;
 }
 
 /**
