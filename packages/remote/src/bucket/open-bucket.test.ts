@@ -113,6 +113,21 @@ test('a silent store does not prevent a start, and closing ends its requests', a
   await expect(put).rejects.toMatchObject({ kind: 'unavailable' });
 });
 
+test.each(['statAsync', 'syncDirectory', 'listAsync'] as const)(
+  'a file: bucket whose volume hangs in %s does not prevent a start',
+  async (method) => {
+    const world = new TestWorld();
+    world.disk.makeDirectory('/mnt/nfs/.uploads');
+    vi.spyOn(world.disk, method).mockImplementation(() => new Promise<never>(() => undefined));
+    const started = vi.fn();
+    void openBucket(world, { url: 'file:///mnt/nfs' })
+      .then((bucket) => checkBucket(bucket, world, silentLogger))
+      .then(started);
+    for (let second = 0; second <= 11; second++) await world.advance(1000);
+    expect(started).toHaveBeenCalled();
+  },
+);
+
 test('a file: bucket is created only if its parent exists, and is not recreated when it disappears', async () => {
   const world = new TestWorld();
   const settings = { url: 'file:///mnt/nfs/tidelog' };

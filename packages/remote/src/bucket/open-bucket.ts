@@ -44,17 +44,24 @@ export async function openBucket(world: World, settings: BucketSettings): Promis
  * logged, because a node must be able to restart during an outage.
  */
 export async function checkBucket(bucket: Bucket, world: Pick<World, 'timers'>, logger: Logger): Promise<void> {
-  const { promise: timedOut, reject } = Promise.withResolvers<never>();
-  const detail = `the object store did not respond within ${checkTimeoutMs} ms`;
-  const timer = world.timers.after(checkTimeoutMs, () => reject(new BucketError('timeout', '', detail)));
   try {
-    await Promise.race([bucket.list(generationsPrefix), timedOut]);
+    if (await timesOut(bucket.list(generationsPrefix), world))
+      throw new BucketError('timeout', '', `the object store did not respond within ${checkTimeoutMs} ms`);
   } catch (error) {
     if (!(error instanceof BucketError && error.isTransient)) throw error;
     logger.warn(
       { error: error.message },
       'the object store in remote.storage.url is unreachable; uploads and remote reads wait until it responds',
     );
+  }
+}
+
+/** Resolves to true if the operation outlasts `checkTimeoutMs`. It then continues in the background. */
+async function timesOut(operation: Promise<unknown>, { timers }: Pick<World, 'timers'>): Promise<boolean> {
+  const { promise: timedOut, resolve } = Promise.withResolvers<boolean>();
+  const timer = timers.after(checkTimeoutMs, () => resolve(true));
+  try {
+    return await Promise.race([operation.then(() => false), timedOut]);
   } finally {
     timer.cancel();
   }
@@ -86,7 +93,8 @@ async function openStore(world: World, settings: BucketSettings): Promise<Bucket
   const { url, endpoint, encryption, kmsKeyId, isReadOnly } = settings;
   if (/^file:(\/\/)?\/(?!\/)/.test(url)) {
     const bucket = new FileBucket(world, fileURLToPath(url));
-    if (isReadOnly !== true) await bucket.prepare();
+    // A hung volume must not block the start. `checkBucket` reports it.
+    if (isReadOnly !== true) await timesOut(bucket.prepare(), world);
     return bucket;
   }
   const [, bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/([^?#]*))?$/.exec(url) ?? [];
