@@ -9,7 +9,7 @@
  */
 import { cpSync, globSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 import { bundleCommand } from './bundle.ts';
 import { buildConsole } from './console.ts';
 
@@ -28,7 +28,7 @@ process.exitCode = typesAreRight ? 0 : 1;
 /** Replaces every package's dist/ completely, so that no output of a deleted source file remains. */
 function emitPackages(): boolean {
   rmSync(staging, { recursive: true, force: true });
-  const result = spawn.sync(join(root, 'node_modules/.bin/tsc'), ['-p', 'tsconfig.build.json', '--outDir', staging], {
+  const result = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', 'tsconfig.build.json', '--outDir', staging], {
     cwd: root,
     stdio: 'inherit',
   });

@@ -1,6 +1,6 @@
 /** `npm run coverage`: runs the unit and integration tests, and writes a coverage report to coverage/. */
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 const args = ['run', '--coverage', '--project=unit', '--project=integration', ...process.argv.slice(2)];
-process.exitCode = spawn.sync('node_modules/.bin/vitest', args, { stdio: 'inherit' }).status ?? 1;
+process.exitCode = spawnSync('node_modules/.bin/vitest', args, { stdio: 'inherit' }).status ?? 1;
 console.log('The full report is in coverage/index.html.');

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createCluster } from '@tidelog/testing';
-import spawn from 'cross-spawn';
+import { spawn } from 'cross-spawn';
 
 interface Example {
   readonly command: readonly string[];

@@ -1,7 +1,7 @@
 /** `npm run format`: formats all source files. */
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
-const result = spawn.sync(
+const result = spawnSync(
   'node_modules/.bin/oxfmt',
   ['packages', 'test', 'bench', 'scripts', 'examples', 'playground'],
   {

@@ -1,7 +1,7 @@
 /** Finds the package manager of another project, which may be a package of a workspace, and checks it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 /** The files that identify each package manager, in order of precedence. */
 const markers = {
@@ -24,7 +24,7 @@ export function packageManagerOf(project: string): PackageManager {
 /** Returns an error message if the project's package manager is not installed. */
 export function checkPackageManager(project: string, env = process.env): string | undefined {
   const manager = packageManagerOf(project);
-  const { error } = spawn.sync(manager, ['--version'], { cwd: project, env });
+  const { error } = spawnSync(manager, ['--version'], { cwd: project, env });
   if ((error as NodeJS.ErrnoException | null)?.code !== 'ENOENT') return undefined;
   const fix =
     manager === 'npm' ? 'Install it with Node.js' : `Run "corepack enable" or "npm install --global ${manager}"`;
@@ -34,7 +34,7 @@ export function checkPackageManager(project: string, env = process.env): string 
 /** Returns a warning if git ignores a tarball, whose path is relative to the project. */
 export function checkTarball(project: string, tarball: string): string | undefined {
   // The status is not 0 without git, outside a repository, or for a file that is already tracked.
-  if (spawn.sync('git', ['check-ignore', '--quiet', tarball], { cwd: project }).status !== 0) return undefined;
+  if (spawnSync('git', ['check-ignore', '--quiet', tarball], { cwd: project }).status !== 0) return undefined;
   const problem = `git ignores ${tarball}, so the install will fail in other clones and in CI`;
   return `Warning: ${problem}. Run "git add --force ${tarball}".`;
 }

@@ -2,11 +2,11 @@
 import type { SpawnSyncOptions } from 'node:child_process';
 import { globSync, type GlobOptionsWithoutFileTypes } from 'node:fs';
 import { sep } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 /** Runs a program, which may be a Windows batch file, and returns its captured output. Throws if it fails. */
 export function run(program: string, args: readonly string[], options: SpawnSyncOptions): string {
-  const { status, error, stdout, stderr } = spawn.sync(program, args, { ...options, encoding: 'utf8' });
+  const { status, error, stdout, stderr } = spawnSync(program, args, { ...options, encoding: 'utf8' });
   if (status === 0) return stdout ?? '';
   throw new Error(`${program} ${args.join(' ')} failed:\n${error?.message ?? [stdout, stderr].join('')}`);
 }

@@ -12,5 +12,5 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, package-manager-cache: false }
+        with: { node-version: 26, package-manager-cache: false }
       - run: npx --yes "$(node -p "require('./package.json').packageManager")" audit --audit-level moderate

@@ -39,16 +39,14 @@ function protobufjsCode(verb: 'encode' | 'decode', message: protobuf.Type): stri
   const generator = verb === 'encode' ? protobuf.encoder(message) : protobuf.decoder(message);
   const nested = (_: string, index: string): string =>
     `${verb}${message.fieldsArray[Number(index)]?.resolvedType?.name}`;
-  return (
-    generator
-      .toString()
-      .replace(/^function ?\w*/, `function ${verb}${message.name}`)
-      .replaceAll(/types\[(\d+)\]\.(?:en|de)code/g, nested)
-      .replace('new C\n', '{}\n')
-      // Decode strings without strict UTF-8 validation. The encoder accepts unpaired surrogates, so validation could
-      // reject a record that is already committed.
-      .replaceAll('.stringVerify()', '.string()')
-  );
+  return generator
+    .toString()
+    .replace(/^function ?\w*/, `function ${verb}${message.name}`)
+    .replaceAll(/types\[(\d+)\]\.(?:en|de)code/g, nested)
+    .replace('new C\n', '{}\n')
+    // Decode strings without strict UTF-8 validation. The encoder accepts unpaired surrogates, so validation could
+    // reject a record that is already committed.
+    .replaceAll('.stringVerify()', '.string()');
 }
 
 function enumCheck({ name, values }: protobuf.Enum): string {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import spawn from 'cross-spawn';
+import { spawn } from 'cross-spawn';
 import workspace from '../../package.json' with { type: 'json' };
 import { run } from '../portable.ts';
 import { formatReport, type MutationReport } from './report.ts';

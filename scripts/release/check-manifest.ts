@@ -1,6 +1,6 @@
 /** Checks a tarball's manifest and type declarations with publint and arethetypeswrong. */
 import { join, resolve } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 const bin = resolve(import.meta.dirname, '../../node_modules/.bin');
 
@@ -12,7 +12,7 @@ export function checkManifest(tarball: string): string[] {
     ['attw', tarball, '--format', 'ascii', '--exclude-entrypoints', 'global-setup', 'global-teardown'],
   ];
   return checks.flatMap(([program = '', ...args]) => {
-    const { status, stdout, stderr } = spawn.sync(join(bin, program), args, { encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync(join(bin, program), args, { encoding: 'utf8' });
     return status === 0 ? [] : [`${program} rejected ${tarball}:\n${stdout}${stderr}`];
   });
 }

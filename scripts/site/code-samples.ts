@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 import { run } from '../portable.ts';
 
 /** Inside the conformance package, whose dependencies include kafkajs and zod. */
@@ -49,7 +49,7 @@ export function checkCodeSamples(pages: readonly string[], tarballs: readonly st
     join(directory, 'tsconfig.json'),
     JSON.stringify({ extends: '../../../../tsconfig.base.json', compilerOptions }),
   );
-  const { stdout, error } = spawn.sync(
+  const { stdout, error } = spawnSync(
     'node_modules/.bin/tsc',
     ['-p', directory, '--pretty', 'false', '--singleThreaded'],
     {

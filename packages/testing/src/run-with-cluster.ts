@@ -10,6 +10,7 @@ import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@tidelog/base';
 import { parseStartupTopics } from '@tidelog/config';
+import { spawn } from 'cross-spawn';
 import type { TopicOptions } from './records.ts';
 import { createCluster } from './test-cluster.ts';
 
@@ -112,8 +113,7 @@ export async function runWithCluster({ variables, command, ...options }: RunOpti
     ...Object.fromEntries(variables.map((name) => [name, cluster.bootstrap])),
   };
   const [program = '', ...args] = command;
-  // cross-spawn also runs Windows batch files. It loads late, because its `require` calls fail in an ES module bundle.
-  const { default: spawn } = await import('cross-spawn');
+  // cross-spawn also runs Windows batch files.
   const child = spawn(program, args, { stdio: 'inherit', env: environment });
   // On Windows, the console sends Ctrl-C to the child too, and kill() would end it at once.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)

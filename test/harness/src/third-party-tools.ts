@@ -8,7 +8,7 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 /** The Apache Kafka release to download. Set TIDELOG_KAFKA_VERSION to test against another one. */
 export const kafkaVersion = process.env['TIDELOG_KAFKA_VERSION'] ?? '4.4.0';
@@ -89,17 +89,17 @@ const tools = {
   },
   'kafka-streams': { programs: [javac], download: fromMaven('kafka-streams', ['kafka-streams']) },
   /** The PYTHONPATH of `confluent_kafka`, which bundles librdkafka. */
-  librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.1') },
+  librdkafka: { programs: [python], download: fromPypi('confluent-kafka', '2.16.2') },
   /** The PYTHONPATH of `aiokafka`. */
   aiokafka: { programs: [python], download: fromPypi('aiokafka', '0.15.0') },
   /** The PYTHONPATH of pytest, which has the command in `bin`. */
-  pytest: { programs: [python], download: fromPypi('pytest', '8.4.2') },
+  pytest: { programs: [python], download: fromPypi('pytest', '9.2.0') },
   /** The PYTHONPATH of `confluent_kafka` with its schema registry client and serializers. */
   'confluent-python-serializers': {
     programs: [python],
     download: {
-      ...fromPypi('confluent-kafka[avro,protobuf,json,schemaregistry]', '2.16.1'),
-      directory: 'confluent-kafka-serializers-2.16.1',
+      ...fromPypi('confluent-kafka[avro,protobuf,json,schemaregistry]', '2.16.2'),
+      directory: 'confluent-kafka-serializers-2.16.2',
     },
   },
   /** A directory in which `@confluentinc/schemaregistry` resolves. */
@@ -111,11 +111,11 @@ const tools = {
   /** A directory in which `@testcontainers/kafka` resolves. */
   'testcontainers-node': { download: fromNpm('@testcontainers/kafka', '12.2.0') },
   /** The PYTHONPATH of `testcontainers`. */
-  'testcontainers-python': { programs: [python], download: fromPypi('testcontainers', '4.15.0') },
+  'testcontainers-python': { programs: [python], download: fromPypi('testcontainers', '4.16.0') },
   bun: { download: { ...fromNpm(bunPackage, '1.5.0'), path: join('node_modules', bunPackage, 'bin/bun') } },
-  deno: { download: { ...fromNpm(denoPackage, '2.9.6'), path: join('node_modules', denoPackage, 'deno') } },
+  deno: { download: { ...fromNpm(denoPackage, '2.9.10'), path: join('node_modules', denoPackage, 'deno') } },
   /** A directory in which wrangler and its workerd, the runtime of Cloudflare Workers, resolve. */
-  wrangler: { download: fromNpm('wrangler', '4.173.1') },
+  wrangler: { download: fromNpm('wrangler', '4.178.0') },
   helm: { download: fromCondaForge('helm', 'kubernetes-helm', '4.2.0') },
   minio: { download: fromCondaForge('minio', 'minio-server', '2025.01.20.14.49.07') },
   'minio-client': { download: fromCondaForge('mc', 'minio-client', '2025.08.13.08.35.41') },
@@ -181,7 +181,7 @@ export function missingPrograms(name: ToolName): SystemProgram[] {
   const { programs = [], download }: Tool = tools[name];
   const installers = download !== undefined && isDownloadPending(name) ? [download.installer] : [];
   return [...programs, ...installers].filter(({ probe: [program, ...args] }) => {
-    return spawn.sync(program, args, { stdio: 'ignore' }).status !== 0;
+    return spawnSync(program, args, { stdio: 'ignore' }).status !== 0;
   });
 }
 
@@ -202,7 +202,7 @@ function fetchInto(directory: string, { installer, args }: Download): void {
   mkdirSync(cache, { recursive: true });
   const work = mkdtempSync(`${directory}-`);
   const target = join(work, 'target');
-  const { status } = spawn.sync(installer.probe[0], args(target, work), { stdio: ['ignore', 'ignore', 'inherit'] });
+  const { status } = spawnSync(installer.probe[0], args(target, work), { stdio: ['ignore', 'ignore', 'inherit'] });
   if (status === 0 && !existsSync(directory)) renameSync(target, directory);
   rmSync(work, { recursive: true, force: true });
 }

@@ -230,7 +230,7 @@ test('small responses that are stored together keep their counts of records and 
   expect(buffer).toMatchObject({ bufferedRecords: 4, bufferedBytes: 4 * batchOf([0]).length + 3 * partial.length });
 });
 
-test('no sequence of fetches, seeks and rewinds gives an offset a lower epoch than the record before it', () => {
+test('no sequence of fetches, seeks and rewinds gives an offset a lower epoch than the record before it', async () => {
   const epochAt = (offset: number): number => Math.max(0, Math.floor(offset / 2));
   const steps = {
     seek: (buffer, offset) => buffer.seek(offset),
@@ -258,5 +258,5 @@ test('no sequence of fetches, seeks and rewinds gives an offset a lower epoch th
       if (name === 'fetch' && position > 0) expect(positionEpoch).toBe(epochAt(position - 1));
     }
   });
-  holds(isUpperBound, { seed: 1, numRuns: 500 });
+  await holds(isUpperBound, { seed: 1, numRuns: 500 });
 });

@@ -13,7 +13,7 @@ import {
 /** The largest timestamp delta that zigzag encoding represents exactly. */
 const limit = 2 ** 52 - 1;
 
-test('every int32 round-trips in the number of bytes that sizeOfVarint returns', () => {
+test('every int32 round-trips in the number of bytes that sizeOfVarint returns', async () => {
   const edges = [0, -1, 1, 63, 64, -64, -65, 8191, 8192, 2 ** 31 - 1, -(2 ** 31)];
   const roundTrips = property(oneof(constantFrom(...edges), integer()), (value) => {
     const bytes = Buffer.alloc(6);
@@ -24,10 +24,10 @@ test('every int32 round-trips in the number of bytes that sizeOfVarint returns',
     expect(cursor.at).toBe(end);
     for (let cut = 0; cut < end; cut++) expect(readVarint(bytes, { at: 0 }, cut)).toBe(malformedVarint);
   });
-  holds(roundTrips, { seed: 1 });
+  await holds(roundTrips, { seed: 1 });
 });
 
-test('every timestamp delta round-trips as a varlong', () => {
+test('every timestamp delta round-trips as a varlong', async () => {
   const edges = [0, -1, 2 ** 31, -(2 ** 31) - 1, 2 ** 30, 2 ** 49, limit, -limit];
   const anything = oneof(constantFrom(...edges), integer({ min: -limit, max: limit }));
   const roundTrips = property(anything, (value) => {
@@ -39,7 +39,7 @@ test('every timestamp delta round-trips as a varlong', () => {
     expect(cursor.at).toBe(end);
     for (let cut = 0; cut < end; cut++) expect(readVarlong(bytes, { at: 0 }, cut)).toBe(malformedVarint);
   });
-  holds(roundTrips, { seed: 2 });
+  await holds(roundTrips, { seed: 2 });
 });
 
 test('a varint or varlong with too many bytes or bits is malformed', () => {

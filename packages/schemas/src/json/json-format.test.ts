@@ -59,6 +59,24 @@ test('JSON text is validated against the schema and its references, and is not r
   expect(() => codec.encode('{"id":"1"}')).toThrow('at #/id');
 });
 
+const drafts = ['draft-04', 'draft-06', 'draft-07'].map((draft) => `http://json-schema.org/${draft}/schema#`);
+const dialects = [undefined, ...drafts, 'https://json-schema.org/draft/2020-12/schema', 'https://example.com/dialect'];
+
+test.each(dialects)('a schema of dialect %s can reference a schema of any dialect, with any $id', (dialect) => {
+  for (const $schema of dialects) {
+    for (const name of ['id.json', 'common/id.json', 'com.example.Id', 'https://example.com/id.json']) {
+      for (const $id of [undefined, 'order.json', 'https://example.com/orders/order.json', 'urn:example:order']) {
+        if ($id?.startsWith('urn:') && !URL.canParse(name)) continue;
+        const root = { $schema: dialect, $id, properties: { id: { $ref: name }, note: { $schema, type: 'string' } } };
+        const codec = jsonCodec(JSON.stringify(root), [{ name, schema: JSON.stringify({ $schema, type: 'integer' }) }]);
+        expect(() => codec.encode('{"id":1,"note":""}')).not.toThrow();
+        expect(() => codec.encode('{"id":"1"}')).toThrow('at #/id');
+        expect(() => codec.encode('{"note":1}')).toThrow('at #/note');
+      }
+    }
+  }
+});
+
 test('the producer rejects a value that a consumer would change', async () => {
   const toCents = z.number().transform((dollars) => dollars * 100);
   await expect(roundTrip(toCents.pipe(z.int()), 5)).rejects.toThrow('would read 500 as 50000');

@@ -63,7 +63,7 @@ test.each([
   expect(errorOf(producers, data(epoch), guard)).toBe(error);
 });
 
-test('verifications that the coordinator rejects do not affect a producer, whatever their epoch and protocol', () => {
+test('verifications that the coordinator rejects do not affect a producer, whatever their epoch and protocol', async () => {
   const unconfirmed = array(record({ producerEpoch: nat(9), supportsEpochBump: boolean() }));
   const isUnaffected = property(boolean(), unconfirmed, unconfirmed, (supportsEpochBump, before, during) => {
     const producers = new Producers();
@@ -80,7 +80,7 @@ test('verifications that the coordinator rejects do not affect a producer, whate
     expect([...producers.evictOldest(0, () => true)]).toContain(1);
     expect(errorOf(producers, data(6), guard)).toBe(ErrorCode.INVALID_TXN_STATE);
   });
-  holds(isUnaffected, { seed: 1 });
+  await holds(isUnaffected, { seed: 1 });
 });
 
 test('a delayed retry from an ended transaction does not block the next transaction of the same epoch', () => {

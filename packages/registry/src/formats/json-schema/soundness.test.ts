@@ -64,12 +64,12 @@ function* edits(json: unknown, replacement: object, isSchema = true): Generator 
 
 function prepare(schema: unknown) {
   const text = JSON.stringify(schema);
-  const validator = new Validator(JSON.parse(text) as object, '2020-12');
+  const validator = new Validator(JSON.parse(text) as object, { defaultDraft: '2020-12' });
   const parsed = jsonSchemaFormat.parse({ text, references: [] }, new StepBudget());
   return { text, parsed, isValid: instances.map((instance) => validator.validate(instance).valid) };
 }
 
-test('a compatible reader accepts every instance that the writer accepts', () => {
+test('a compatible reader accepts every instance that the writer accepts', async () => {
   const verdicts = { compatible: 0, incompatible: 0 };
   const families = fc.tuple(schemaOf(2), schemaOf(1), fc.array(fc.nat(), { minLength: 4, maxLength: 4 }));
   const property = fc.property(families, ([schema, replacement, picks]) => {
@@ -88,6 +88,6 @@ test('a compatible reader accepts every instance that the writer accepts', () =>
       }
     }
   });
-  fc.assert(property, { seed: 49, numRuns: 60 });
+  await fc.assert(property, { seed: 49, numRuns: 60 });
   expect(Math.min(verdicts.compatible, verdicts.incompatible)).toBeGreaterThan(300);
 });

@@ -1,5 +1,5 @@
 module start
 
-go 1.24.0
+go 1.27.0
 
-require github.com/testcontainers/testcontainers-go/modules/kafka v0.40.0
+require github.com/testcontainers/testcontainers-go/modules/kafka v0.45.0

@@ -32,8 +32,8 @@ const members = array(uniqueArray(constantFrom('a', 'b', 'c'), { minLength: 1 })
 const counts = tuple(nat(9), nat(9), nat(9)).map(([a, b, c]) => new Map(Object.entries({ a, b, c })));
 
 describe.each<Assignor>([range, roundRobin, sticky, cooperativeSticky])('$name', (assignor) => {
-  test('assigns each partition of a subscribed topic to exactly one of its subscribers', () => {
-    holds(
+  test('assigns each partition of a subscribed topic to exactly one of its subscribers', async () => {
+    await holds(
       property(members, counts, (subscribers, partitions) => {
         const assignments = assignor.assign(subscribers, partitions);
         const given = [...assignments].flatMap(([, share]) =>
@@ -108,8 +108,8 @@ describe('cooperative-sticky', () => {
     });
   });
 
-  test('converges to a balanced assignment in two rebalances with minimal movement', () => {
-    holds(
+  test('converges to a balanced assignment in two rebalances with minimal movement', async () => {
+    await holds(
       property(integer({ min: 1, max: 6 }), integer({ min: 1, max: 6 }), nat(30), (before, after, count) => {
         const topic = new Map([['a', count]]);
         const names = (n: number): string[] => Array.from({ length: n }, (_, i) => `m${i}`);
