@@ -77,6 +77,22 @@ test.each(dialects)('a schema of dialect %s can reference a schema of any dialec
   }
 });
 
+// Since version 4.6, @cfworker/json-schema disagrees with the registry in such cases, so we stay on 4.2.
+test('a schema without a dialect has the keywords of all drafts', () => {
+  const codec = jsonCodec('{"prefixItems":[{"type":"integer"}],"items":false}', []);
+  expect(() => codec.encode('[1]')).not.toThrow();
+  expect(() => codec.encode('["1"]')).toThrow('does not match the schema');
+});
+
+test('references are resolved by name, whatever their $id', () => {
+  const codec = jsonCodec('{"$ref":"customer.json"}', [
+    { name: 'id.json', schema: '{"type":"integer"}' },
+    { name: 'customer.json', schema: '{"$id":"https://example.com/c.json","properties":{"id":{"$ref":"id.json"}}}' },
+  ]);
+  expect(() => codec.encode('{"id":1}')).not.toThrow();
+  expect(() => codec.encode('{"id":"1"}')).toThrow('at #/id');
+});
+
 test('the producer rejects a value that a consumer would change', async () => {
   const toCents = z.number().transform((dollars) => dollars * 100);
   await expect(roundTrip(toCents.pipe(z.int()), 5)).rejects.toThrow('would read 500 as 50000');

@@ -1,6 +1,6 @@
 /** JSON Schema: the typed format, and the codec for JSON text. */
 import { isDeepStrictEqual } from 'node:util';
-import { Validator, type SchemaDraft, type SchemaObject } from '@cfworker/json-schema';
+import { Validator, type Schema as JsonSchema, type SchemaDraft } from '@cfworker/json-schema';
 import { validatorOf, type StandardSchema } from '@tidelog/client/serde';
 import { andThen } from '../cache.ts';
 import { parseExactJson, stringifyExactJson } from '../exact-json.ts';
@@ -20,8 +20,6 @@ export type JsonValidator<T, Input = T> = StandardSchema<T, Input> & {
 };
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
-/** The validator needs an absolute URI for each schema. It never fetches one. */
-const baseUri = 'https://registry.invalid/';
 
 function contractOf(validator: JsonValidator<unknown>): JsonContract {
   const { vendor, jsonSchema } = validator['~standard'];
@@ -75,7 +73,7 @@ export function jsonCodec(schema: string, references: readonly NamedSchema[]) {
   let validator: Validator | undefined;
   return {
     encode(text: string): Uint8Array {
-      validator ??= createValidator(schema, references);
+      validator ??= createValidator(JSON.parse(schema) as JsonSchema, references);
       // An undeclared property ends with the error "False boolean schema". The one before it is clearer.
       const { errors } = validator.validate(JSON.parse(text));
       const error = errors.findLast(({ keyword }) => keyword !== 'false') ?? errors[0];
@@ -91,23 +89,10 @@ export function jsonCodec(schema: string, references: readonly NamedSchema[]) {
   };
 }
 
-/** The root schema's draft applies to all subschemas and references. Draft 6 and unknown dialects count as draft 7. */
-function createValidator(schema: string, references: readonly NamedSchema[]): Validator {
-  const { $schema = '' } = JSON.parse(schema) as SchemaObject;
-  const defaultDraft = (/draft(?:-0|\/)(4|2019-09|2020-12)/.exec($schema)?.[1] ?? '7') as SchemaDraft;
-  const root = parseWithoutDialects(schema);
-  const validator = new Validator(root, { defaultDraft, retrievalURI: baseUri });
-  const rootUri = new URL((defaultDraft === '4' ? root.id : root.$id) ?? '', baseUri);
-  for (const reference of references) {
-    const retrievalURI = (URL.parse(reference.name, rootUri.href) ?? new URL(reference.name, baseUri)).href;
-    validator.addSchema(parseWithoutDialects(reference.schema), { retrievalURI });
-  }
+function createValidator(root: JsonSchema, references: readonly NamedSchema[]): Validator {
+  const draft = /draft(?:-0|\/)(4|2019-09|2020-12)/.exec(root.$schema ?? '')?.[1] ?? '7';
+  const validator = new Validator(root, draft as SchemaDraft);
+  for (const { name, schema } of references)
+    validator.addSchema(JSON.parse(schema) as JsonSchema, URL.parse(name, root.$id)?.href ?? name);
   return validator;
-}
-
-/** The validator rejects draft 6 and mixed dialects, which a registry accepts. */
-function parseWithoutDialects(schema: string): SchemaObject {
-  return JSON.parse(schema, (key, value: unknown) =>
-    key === '$schema' && typeof value === 'string' ? undefined : value,
-  ) as SchemaObject;
 }

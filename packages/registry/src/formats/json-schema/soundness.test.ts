@@ -64,7 +64,7 @@ function* edits(json: unknown, replacement: object, isSchema = true): Generator 
 
 function prepare(schema: unknown) {
   const text = JSON.stringify(schema);
-  const validator = new Validator(JSON.parse(text) as object, { defaultDraft: '2020-12' });
+  const validator = new Validator(JSON.parse(text) as object, '2020-12');
   const parsed = jsonSchemaFormat.parse({ text, references: [] }, new StepBudget());
   return { text, parsed, isValid: instances.map((instance) => validator.validate(instance).valid) };
 }
