@@ -10,7 +10,7 @@ import { DiskError, type Disk } from './world.ts';
 export async function syncAncestors(disk: Disk, path: string): Promise<void> {
   for (let child = path; dirname(child) !== child; child = dirname(child)) {
     try {
-      await disk.syncDirectory(dirname(child));
+      await disk.syncDirectory(dirname(child), path);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
     }

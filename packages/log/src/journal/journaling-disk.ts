@@ -32,7 +32,7 @@ export function journalingDisk(disk: Disk, journals: ReadonlyMap<string, Journal
     makePrivate: (path) => disk.makePrivate(path),
     readFile: (path, maxBytes) => disk.readFile(path, maxBytes),
     readFileAsync: (path, maxBytes) => disk.readFileAsync(path, maxBytes),
-    syncDirectory: (path) => disk.syncDirectory(path),
+    syncDirectory: (path, onBehalfOf) => disk.syncDirectory(path, onBehalfOf),
     freeBytesAsync: (path) => disk.freeBytesAsync(path),
     maxStallMs: (path) => disk.maxStallMs?.(path) ?? Infinity,
     lock: (path) => disk.lock(path),

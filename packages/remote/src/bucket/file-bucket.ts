@@ -12,6 +12,7 @@ import {
   type BucketCallOptions,
   type Disk,
   type GetOptions,
+  type IsolatedDisk,
   type ListedObject,
   type ListOptions,
   type Millis,
@@ -37,12 +38,15 @@ export class FileBucket implements Bucket {
   readonly #disk: Disk;
   readonly #root: string;
   readonly #pageSize: number;
+  /** The bucket's own share of the thread pool, so that a hung volume delays no other file. */
+  readonly #queue: IsolatedDisk | undefined;
 
   constructor(world: Pick<World, 'clock' | 'disk' | 'random'>, root: string, { pageSize = 1000 } = {}) {
     this.#world = world;
     this.#disk = world.disk;
     this.#root = normalize(root);
     this.#pageSize = pageSize;
+    this.#queue = world.disk.isolate?.(this.#root, () => undefined);
   }
 
   /**
@@ -119,6 +123,10 @@ export class FileBucket implements Bucket {
 
   delete(key: string): Promise<void> {
     return this.#attempt(key, () => this.#remove(join(this.#root, key)));
+  }
+
+  close(): void {
+    this.#queue?.close();
   }
 
   async #write(path: string, body: ObjectBody, signal: AbortSignal | undefined): Promise<void> {

@@ -93,8 +93,13 @@ async function openStore(world: World, settings: BucketSettings): Promise<Bucket
   const { url, endpoint, encryption, kmsKeyId, isReadOnly } = settings;
   if (/^file:(\/\/)?\/(?!\/)/.test(url)) {
     const bucket = new FileBucket(world, fileURLToPath(url));
-    // A hung volume must not block the start. `checkBucket` reports it.
-    if (isReadOnly !== true) await timesOut(bucket.prepare(), world);
+    try {
+      // A hung volume must not block the start. `checkBucket` reports it.
+      if (isReadOnly !== true) await timesOut(bucket.prepare(), world);
+    } catch (error) {
+      bucket.close();
+      throw error;
+    }
     return bucket;
   }
   const [, bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/([^?#]*))?$/.exec(url) ?? [];
