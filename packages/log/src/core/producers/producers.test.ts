@@ -63,7 +63,7 @@ test.each([
   expect(errorOf(producers, data(epoch), guard)).toBe(error);
 });
 
-test('verifications that the coordinator rejects do not affect a producer, whatever their epoch and protocol', async () => {
+test('rejected verifications do not affect a producer, whatever their epoch and protocol', async () => {
   const unconfirmed = array(record({ producerEpoch: nat(9), supportsEpochBump: boolean() }));
   const isUnaffected = property(boolean(), unconfirmed, unconfirmed, (supportsEpochBump, before, during) => {
     const producers = new Producers();
