@@ -54,12 +54,12 @@ test.each([
     if (node === 1 && message.includes('raised: Node 2 is running')) raised.add(fields['cause']);
   });
   const link = cluster.sim.network.link('n1', 'n2');
-  // The rounds begin at different times between two probes.
+  // The rounds begin at different times between two probes. A delayed probe would keep equal pauses in phase.
   for (let round = 0; round < 5; round++) {
     link.drop(({ port }) => port === 9092);
     await cluster.run(() => cluster.sleep(1000 * seconds));
     link.heal();
-    await cluster.run(() => cluster.sleep(12_000));
+    await cluster.run(() => cluster.sleep(12_000 + 1000 * round));
   }
   expect([...raised]).toEqual(causes);
 });
