@@ -42,6 +42,11 @@ export class CommittedOffsets {
     this.#groupId = groupId;
   }
 
+  /** Returns true if no commit has been acknowledged or fetched. */
+  isEmpty(): boolean {
+    return this.#partitions.values().every(({ floor }) => floor < 0);
+  }
+
   floorOf(partition: number): number {
     return this.#of(partition).floor;
   }

@@ -55,6 +55,12 @@ export class FencedMembers {
     this.#joinedAt.set(memberId, now);
   }
 
+  /** Forgets the earlier generations and assignments, because the group's epochs may have restarted. */
+  forgetEpochs(): void {
+    this.#generation = -1;
+    this.#given.clear();
+  }
+
   onLeft({ memberId }: GroupMember): void {
     this.#gone.add(memberId);
   }

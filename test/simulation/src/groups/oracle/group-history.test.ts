@@ -48,6 +48,23 @@ test('a static member may not commit once the coordinator has written the member
   expect(() => notify(ErrorCode.NONE)).toThrow('was replaced');
 });
 
+test.for([true, false])('epochs may restart only in a group without offsets (classic: %s)', (isClassic) => {
+  const commitAfterRestart = (hasOffsets: boolean): void => {
+    const history = new GroupHistory('g', { now: () => 1e6, trace: () => undefined });
+    const requested = { sentAt: 0, wasCurrent: true };
+    const former = { ...newMember('former'), instanceId: null, isClassic };
+    history.onAssigned(former, [0], requested);
+    if (hasOffsets) history.onCommit(former, { partition: 0, offset: 5, since })(ErrorCode.NONE);
+    history.onLeft(former);
+    const next = { ...former, name: 'next', memberId: 'next', epoch: 1 };
+    history.onJoined(next, requested);
+    history.onAssigned(next, [0], requested);
+    history.onCommit(next, { partition: 0, offset: 6, since: 1 })(ErrorCode.NONE);
+  };
+  expect(() => commitAfterRestart(false)).not.toThrow();
+  expect(() => commitAfterRestart(true)).toThrow('although');
+});
+
 test("a static member's partitions may be reassigned once its replacement has sent JoinGroup", () => {
   const history = new GroupHistory('g', { now: () => 0, trace: () => undefined });
   const requested = { sentAt: 0, wasCurrent: true };

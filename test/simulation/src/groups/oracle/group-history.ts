@@ -90,6 +90,8 @@ export class GroupHistory {
 
   /** Records a successful join. A static member replaces the previous member with its instance ID. */
   onJoined(member: GroupMember, { wasCurrent }: RequestInfo): void {
+    // As in Kafka, the coordinator deletes an empty group without offsets, and its epochs restart (seed 847117682).
+    if (this.#offsets.isEmpty()) this.#fenced.forgetEpochs();
     if (this.#isMixed) this.#fenced.onJoined(member, this.#now());
     if (member.instanceId !== null && wasCurrent) this.#owners.onSucceeded(member);
   }
