@@ -23,6 +23,7 @@ export interface SimEvent {
   readonly owner: Owner | undefined;
   readonly kind: string;
   readonly run: () => void;
+  isCanceled: boolean;
 }
 
 export type ErrorSink = (error: unknown, owner: Owner | undefined) => void;
@@ -73,14 +74,16 @@ export class Scheduler {
    * Schedules an event at `time`, or now if that is in the past. Events with equal times run in the order scheduled.
    */
   at(time: Millis, owner: Owner | undefined, kind: string, run: () => void): DeadlineEntry<SimEvent> {
-    return this.#queue.add({ owner, kind, run }, Math.max(time, this.now));
+    return this.#queue.add({ owner, kind, run, isCanceled: false }, Math.max(time, this.now));
   }
 
   after(delayMs: Millis, owner: Owner | undefined, kind: string, run: () => void): DeadlineEntry<SimEvent> {
     return this.at(this.now + delayMs, owner, kind, run);
   }
 
+  /** Like `clearTimeout`, this also cancels an event that is due and waits for its paused or busy process. */
   cancel(entry: DeadlineEntry<SimEvent>): void {
+    entry.value.isCanceled = true;
     this.#queue.remove(entry);
   }
 
@@ -138,6 +141,7 @@ export class Scheduler {
     const event = this.#queue.popDue(time);
     if (event === undefined) return;
     this.now = time;
+    if (event.isCanceled) return;
     const { owner } = event;
     if (owner !== undefined) {
       if (owner.dead) return;

@@ -27,16 +27,7 @@ export class ClientProcess {
       this.sockets.push(socket as SimSocket);
       return socket;
     };
-    // The scheduler cannot cancel a timer that became due during a pause.
-    const timers: World['timers'] = {
-      endOfTurn: (callback) => world.timers.endOfTurn(callback),
-      after: (delayMs, callback) => {
-        let isCanceled = false;
-        world.timers.after(delayMs, () => isCanceled || callback());
-        return { cancel: () => void (isCanceled = true) };
-      },
-    };
-    this.#world = { ...world, timers, network: { ...world.network, connect } };
+    this.#world = { ...world, network: { ...world.network, connect } };
   }
 
   /** By default the client outlasts every fault, so that each of its operations has a known outcome. */
