@@ -5,8 +5,17 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { NodeDisk } from './node-disk.ts';
 
-test('the size of a volume is a safe integer, although Amazon EFS reports 8 EiB', async () => {
-  const stats = { bsize: 2 ** 20, blocks: 2 ** 43, bavail: 2 ** 43 };
+const max = Number.MAX_SAFE_INTEGER;
+
+test.for([
+  [
+    'virtiofs',
+    { bsize: 2 ** 20, frsize: 4096, blocks: 51_200, bavail: 256 },
+    { total: 200 * 2 ** 20, usable: 2 ** 20 },
+  ],
+  ['Node.js 22', { bsize: 4096, blocks: 51_200, bavail: 256 }, { total: 200 * 2 ** 20, usable: 2 ** 20 }],
+  ['Amazon EFS', { bsize: 2 ** 20, frsize: 2 ** 20, blocks: 2 ** 43, bavail: 2 ** 43 }, { total: max, usable: max }],
+] as const)('the size of a volume is its bytes, as a safe integer, on %s', async ([, stats, space]) => {
   const statfs = (_path: string, done: (error: null, result: object) => void): void => done(null, stats);
   const spy = vi.spyOn(fs, 'statfs').mockImplementation(statfs as typeof fs.statfs);
   syncBuiltinESMExports();
@@ -14,8 +23,7 @@ test('the size of a volume is a safe integer, although Amazon EFS reports 8 EiB'
     spy.mockRestore();
     syncBuiltinESMExports();
   });
-  const max = Number.MAX_SAFE_INTEGER;
-  expect(await new NodeDisk().freeBytesAsync(tmpdir())).toMatchObject({ total: max, usable: max });
+  expect(await new NodeDisk().freeBytesAsync(tmpdir())).toMatchObject(space);
 });
 
 test('an append does not wait behind a backlog of syncs', async () => {
