@@ -37,6 +37,7 @@ export { hiddenSettings } from './hidden-settings.ts';
 export { ignoredKey } from './ignored-keys.ts';
 export { staticWarnings, whyIneffective, type NodeLayout } from './ineffective-settings.ts';
 export { limitsByAddress } from './limits-by-address.ts';
+export { nearMissOf, securityKeys, unknownKeyText } from './near-misses.ts';
 export { Checks, SettingsError } from './node/checks.ts';
 export { impliedListenerOf, rejectZookeeperMode, withImpliedSettings } from './node/implied-settings.ts';
 export { hasPlaceholder } from './node/config-providers.ts';
@@ -63,7 +64,8 @@ export {
   type NodeSettings,
 } from './node/local-cluster.ts';
 export { memoryLimitKey, memoryScale } from './node/memory-budgets.ts';
-export { collectProperties, type Properties } from './node/properties.ts';
+export { collectProperties, readProperties, type Properties, type PropertySources } from './node/properties.ts';
+export { decodeProperties, parseUsers, readPropertiesFile } from './node/properties-file.ts';
 export { parseStartupTopics, type StartupTopic } from './node/startup-topics.ts';
 export { rejectUnenforcedSetting } from './node/unenforced-settings.ts';
 export { isSecretKey } from './secret-keys.ts';

@@ -1,10 +1,10 @@
 /**
  * Returns the known key that is closest to a misspelled one, or undefined if none is close. The distance counts
- * insertions, deletions, substitutions and transpositions, and may be at most a third of the key's length.
+ * insertions, deletions, substitutions and transpositions, and may be at most `limit` and a third of the key's length.
  */
-export function nearestKey(unknown: string, known: Iterable<string>): string | undefined {
+export function nearestKey(unknown: string, known: Iterable<string>, limit = 8): string | undefined {
   let best: string | undefined;
-  let bestDistance = Math.min(8, Math.floor(unknown.length / 3)) + 1;
+  let bestDistance = Math.min(limit, Math.floor(unknown.length / 3)) + 1;
   for (const key of known) {
     if (Math.abs(key.length - unknown.length) >= bestDistance) continue;
     const distance = editDistance(unknown, key, bestDistance);

@@ -3,7 +3,7 @@
  * Windows PowerShell writes it. The encoding is never guessed, because a wrong guess changes names and passwords.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { TextDecoder } from 'node:util';
+import type { TextDecoder as Decoder } from 'node:util';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 
 /** The size limit of a configuration, users, certificate, schema, JSON or CSV file. */
@@ -20,7 +20,7 @@ export interface TextOptions {
  * Returns the decoder for a file or stream that starts with `head`, which needs two bytes. The decoder removes the
  * byte order mark. It throws a TypeError on invalid bytes if `fatal` is true, and replaces them otherwise.
  */
-export function textDecoderOf(head: Uint8Array, { fatal = true } = {}): TextDecoder {
+export function textDecoderOf(head: Uint8Array, { fatal = true } = {}): Decoder {
   return new TextDecoder(getBOMEncoding(head) ?? 'utf-8', { fatal });
 }
 

@@ -1,5 +1,4 @@
 /** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
-import { readFileSync } from 'node:fs';
 import { settle, type ConfigResource, type ConfigSource, type Kafka, type ResourceConfig } from '@tidelog/client';
 import { bytesText } from '@tidelog/base';
 import { withoutUnit } from '@tidelog/base/units';
@@ -239,8 +238,8 @@ async function checkKeysExist({ admin }: Kafka, resource: ConfigResource, keys: 
 
 async function propertiesIn(file: string | undefined): Promise<(readonly [string, string])[]> {
   if (file === undefined) return [];
-  const { collectProperties } = await import('@tidelog/config');
-  return [...collectProperties({ file: readFileSync(file, 'utf8') })];
+  const { readProperties } = await import('@tidelog/config');
+  return [...readProperties(file)];
 }
 
 function uniqueKeys<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {

@@ -1,7 +1,6 @@
 /** `tidelog profile`: saves the address and credentials of a cluster under a name. */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { collectProperties, formatProperties } from '@tidelog/config';
+import { formatProperties, readProperties } from '@tidelog/config';
 import type { Command } from 'commander';
 import { clientPropertiesOf } from '../support/client-properties.ts';
 import { collect } from '../support/common-options.ts';
@@ -37,7 +36,7 @@ export function addProfile(program: Command): void {
   withSettings(profile.command('create').description('create a profile and make it the current one')).action(create);
   withSettings(profile.command('alter').description('change the settings of a profile')).action(
     (name: string, flags: SettingFlags) => {
-      save(name, read(profileFile(name)), flags);
+      save(name, readProperties(profileFile(name)), flags);
       console.log(`Updated profile ${name}.`);
     },
   );
@@ -80,10 +79,6 @@ function withSettings(command: Command): Command {
     .option('--set <key=value>', 'client property, such as security.protocol=SSL (repeatable)', collect, []);
 }
 
-function read(file: string): ReadonlyMap<string, string> {
-  return collectProperties({ file: readFileSync(file, 'utf8') });
-}
-
 function create(name: string, flags: SettingFlags): void {
   if (profileNames().includes(name)) throw new Error(`profile ${name} already exists; use "tidelog profile alter"`);
   save(name, new Map(), flags);
@@ -92,10 +87,13 @@ function create(name: string, flags: SettingFlags): void {
 }
 
 function save(name: string, before: ReadonlyMap<string, string>, flags: SettingFlags): void {
-  const properties = new Map([...before, ...(flags.commandConfig === undefined ? [] : read(flags.commandConfig))]);
+  const properties = new Map([
+    ...before,
+    ...(flags.commandConfig === undefined ? [] : readProperties(flags.commandConfig)),
+  ]);
   for (const text of flags.set) {
     const at = text.indexOf('=');
-    if (at <= 0) throw new Error(`invalid --set "${text}": expected key=value`);
+    if (at <= 0) throw new Error(`invalid --set "${text.split(/[^\w.-]/)[0]}": expected key=value`);
     properties.set(text.slice(0, at), text.slice(at + 1));
   }
   if (flags.bootstrapServer !== undefined) properties.set('bootstrap.servers', flags.bootstrapServer);
@@ -114,7 +112,7 @@ function save(name: string, before: ReadonlyMap<string, string>, flags: SettingF
 function list({ json }: { readonly json?: boolean }): void {
   const current = currentProfile();
   const rows = profileNames().map((name) => {
-    const properties = read(profileFile(name));
+    const properties = readProperties(profileFile(name));
     const bootstrapServers = properties.get('bootstrap.servers') ?? '';
     const securityProtocol = properties.get('security.protocol') ?? 'PLAINTEXT';
     return { name, isCurrent: name === current, bootstrapServers, securityProtocol };
@@ -133,6 +131,6 @@ function describe(named: string | undefined): void {
   const name = named ?? currentProfile();
   if (name === undefined) throw new Error('no profile is in use; specify a profile name');
   console.log(`# ${profileFile(name)}`);
-  for (const [key, value] of read(profileFile(name)))
+  for (const [key, value] of readProperties(profileFile(name)))
     console.log(`${key}=${secretKeys.test(key) ? '(hidden)' : value}`);
 }

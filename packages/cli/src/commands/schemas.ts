@@ -1,5 +1,5 @@
 /** `tidelog schemas`: manages Tidelog's schema registry, or any other with Confluent's REST API. */
-import { readFileSync } from 'node:fs';
+import { readTextFile } from '@tidelog/base/text-file';
 import { extname } from 'node:path';
 import { counted } from '@tidelog/base';
 import type { CompatibilityLevel, RegistryMode, Schema, SchemaRegistry, SchemaType } from '@tidelog/schemas';
@@ -101,10 +101,16 @@ function withSchemaFile(command: Command): Command {
     .option('--normalize', 'normalize the schema first');
 }
 
+/** Avro and Protobuf schemas may have comments as in C. */
+function withoutComments(schema: string): string {
+  const stringsAndComments = /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|(\/\/[^\r\n]*|\/\*.*?\*\/)/gs;
+  return schema.replaceAll(stringsAndComments, (whole, comment?: string) => comment?.replaceAll(/./g, '') ?? whole);
+}
+
 async function readSchema(registry: SchemaRegistry, file: string, flags: Flags): Promise<Schema> {
-  const type = flags.type ?? typeOfExtension[extname(file)];
+  const type = flags.type ?? typeOfExtension[extname(file).toLowerCase()];
   if (type === undefined) throw new Error(`unknown format of ${file}: expected .avsc, .proto or .json, or use --type`);
-  const schema = readFileSync(file, 'utf8').replace(/^\ufeff/, '');
+  const schema = readTextFile(file, type.toUpperCase() === 'JSON' ? {} : { withoutComments });
   const references = await Array.fromAsync(flags.reference, async (text) => {
     const [, name = '', subject, version] = /^(.+?)=(.+?)(?::(\d+))?$/.exec(text) ?? [];
     if (subject === undefined) throw new Error(`invalid --reference "${text}": expected name=subject[:version]`);

@@ -7,7 +7,8 @@ import { promisify } from 'node:util';
 import { expect, test, vi } from 'vitest';
 import { runCommand } from '../testing/formatted-nodes.ts';
 
-const dryRun = (setting: string) => runCommand('server', '--dry-run', '--allow-unreachable', '--override', setting);
+const check = ['server', '--dry-run', '--override', 'log.dirs=data'];
+const dryRun = (setting: string) => runCommand(...check, '--allow-unreachable', '--override', setting);
 
 test('--dry-run accepts a valid configuration', async () => {
   using log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
@@ -17,6 +18,9 @@ test('--dry-run accepts a valid configuration', async () => {
 
 test.each([
   ['log.retention.ms', 'soon'],
+  ['log.dirs', '"/nowhere/a,/nowhere/b"'],
+  ['log.dirs', '/nowhere/data # the large disk'],
+  ['metadata.log.dir', "'/nowhere'"],
   ['sasl.users.file', '/nowhere/users'],
   ['remote.storage.url', 's4://bucket'],
   ['remote.storage.url', 'file:///nowhere/bucket'],
@@ -35,7 +39,7 @@ test('--dry-run fetches the JWKS, and --allow-unreachable tolerates only an outa
     'sasl.oauthbearer.expected.audience=kafka',
     'sasl.oauthbearer.expected.issuer=issuer',
   ].flatMap((setting) => ['--override', setting]);
-  const run = (...flags: string[]) => runCommand('server', '--dry-run', ...settings, ...flags);
+  const run = (...flags: string[]) => runCommand(...check, ...settings, ...flags);
   using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   await expect(run()).rejects.toThrow('/keys failed: HTTP status 503');
   await run('--allow-unreachable');
@@ -67,7 +71,7 @@ test.each([
   };
   const shortTimeout = "data:text/javascript,import https from 'node:https'; https.globalAgent.options.timeout = 50;";
   const node = ['--conditions=source', ...(response === '' ? ['--import', shortTimeout] : [])];
-  const command = ['server', '--dry-run', '--allow-unreachable', '--override', 'remote.storage.url=s3://bucket'];
+  const command = [...check, '--allow-unreachable', '--override', 'remote.storage.url=s3://bucket'];
   const args = [...node, join(import.meta.dirname, '../main.ts'), ...command];
   const exited = promisify(execFile)(process.execPath, args, { env, timeout: 50_000 });
   const output = await exited.then(({ stdout, stderr }) => stderr + stdout, String);
@@ -81,5 +85,12 @@ test('the server does not start on a Node.js without zlib handles', () => {
   const args = ['--conditions=source', '--import', `data:text/javascript,${change}`, main, 'server', '--no-format'];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect(stdout + stderr).toContain(`Node.js ${process.version} is not supported: batch validation needs`);
+  expect(status).toBe(1);
+});
+
+test.each([[[]], [['--dry-run']]])('without log.dirs, server %j fails and names the former default', (flags) => {
+  const args = ['--conditions=source', join(import.meta.dirname, '../main.ts'), 'server', ...flags];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 50_000 });
+  expect(stdout + stderr).toMatch(/log\.dirs must be set.*\/tmp\/kafka-logs/);
   expect(status).toBe(1);
 });

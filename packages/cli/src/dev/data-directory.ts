@@ -4,9 +4,9 @@
  *
  *    data/broker-1/server.properties, server.log, meta.properties, ...
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { collectProperties, parseEndpoints, parseVoters } from '@tidelog/config';
+import { readProperties, parseEndpoints, parseVoters } from '@tidelog/config';
 import { createNodeWorld } from '@tidelog/base';
 import { readIdentity } from '@tidelog/server';
 
@@ -39,7 +39,7 @@ function clusterOf(data: string, directory: string): FoundCluster | undefined {
   const identity = readIdentity(disk, directory);
   const settings = join(directory, 'server.properties');
   if (identity === undefined || !existsSync(settings)) return undefined;
-  const voters = collectProperties({ file: readFileSync(settings, 'utf8') }).get('controller.quorum.voters') ?? '';
+  const voters = readProperties(settings).get('controller.quorum.voters') ?? '';
   const nodes = parseVoters(voters, settings).map(({ nodeId }) => ({ nodeId, port: kafkaPortOf(data, nodeId) }));
   return {
     clusterId: identity.clusterId,
@@ -62,7 +62,7 @@ export function createDirectories(data: string, brokers: number): void {
 function kafkaPortOf(data: string, nodeId: number): number | undefined {
   const settings = join(brokerDirectory(data, nodeId), 'server.properties');
   if (!existsSync(settings)) return undefined;
-  const listeners = collectProperties({ file: readFileSync(settings, 'utf8') }).get('listeners') ?? '';
+  const listeners = readProperties(settings).get('listeners') ?? '';
   return parseEndpoints(listeners, settings)[0]?.port;
 }
 

@@ -1,15 +1,21 @@
-/** Loads a node's configuration for the offline commands, from the same sources as `tidelog server`. */
-import { readFileSync } from 'node:fs';
-import { collectProperties, SettingsError } from '@tidelog/config';
+/** Loads a node's configuration for `tidelog server` and the offline commands. */
+import { collectProperties, readPropertiesFile, SettingsError, type PropertySources } from '@tidelog/config';
 import { nodeConfigOf, type NodeConfig } from '@tidelog/server';
+import { rejectMisreadDirectories } from './log-directories.ts';
 
 export const configHelp = "the node's server.properties file; KAFKA_* variables take precedence";
 
+export function readSources(path: string | undefined, overrides: readonly string[] = []): PropertySources {
+  const file = path === undefined ? undefined : readPropertiesFile(path);
+  return { file, path, environment: process.env, overrides };
+}
+
 export function readConfig(path: string | undefined, overrides: readonly string[] = []): NodeConfig {
-  const file = path === undefined ? undefined : readFileSync(path, 'utf8');
-  const sources = { file, path, environment: process.env, overrides };
+  const sources = readSources(path, overrides);
   try {
-    return nodeConfigOf(collectProperties(sources));
+    const texts = collectProperties(sources);
+    rejectMisreadDirectories(texts);
+    return nodeConfigOf(texts);
   } catch (error) {
     throw error instanceof SettingsError ? error.withOrigins(sources) : error;
   }

@@ -1,6 +1,5 @@
 /** Runs `tidelog backup verify` and `tidelog backup history`, which only read the bucket. */
-import { readFileSync } from 'node:fs';
-import { collectProperties } from '@tidelog/config';
+import { collectProperties, readPropertiesFile } from '@tidelog/config';
 import { bytesText, counted, createNodeWorld, type Bucket } from '@tidelog/base';
 import { openBucket, readHistory, verifyBackup, type BucketSettings, type Verification } from '@tidelog/remote';
 import { timeText, type CheckpointFlags } from '../support/checkpoint-options.ts';
@@ -57,7 +56,7 @@ export async function verify(flags: VerifyFlags): Promise<void> {
 }
 
 function bucketSettingsOf({ config: path, url, endpoint, region }: BucketFlags): BucketSettings {
-  const file = path === undefined ? undefined : readFileSync(path, 'utf8');
+  const file = path === undefined ? undefined : readPropertiesFile(path);
   const texts = collectProperties({ file, path, environment: process.env });
   const setting = (name: string): string | undefined => texts.get(`remote.storage.${name}`)?.trim() || undefined;
   url ??= setting('url');

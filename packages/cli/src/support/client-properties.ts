@@ -1,10 +1,11 @@
 /**
  * Parses `--command-config`, the client properties file that Kafka's tools accept. Properties that the CLI does not use
- * cause a warning.
+ * cause a warning, but a near miss of the address or of a security property is an error.
  */
-import { readFile } from 'node:fs/promises';
 import { errorMessage } from '@tidelog/base';
+import { readLimitedFile } from '@tidelog/base/text-file';
 import type { SaslOptions } from '@tidelog/client';
+import { nearMissOf, securityKeys, unknownKeyText } from '@tidelog/config';
 import { IdentityProvider, jaasWarnings, parseJaasConfig, tokenSourceOf } from '@tidelog/security';
 
 export interface ClientSettings {
@@ -24,6 +25,8 @@ export interface ClientProperties extends ClientSettings {
   readonly sasl?: SaslOptions;
   /** True if the protocol is SSL or SASL_SSL. The `ssl.*` properties then configure TLS. */
   readonly usesTls: boolean;
+  /** Set if the file has no `bootstrap.servers`, but may have been meant to name a cluster. */
+  readonly isAddressMissing?: true;
   readonly warnings: readonly string[];
 }
 
@@ -31,7 +34,7 @@ export interface ClientProperties extends ClientSettings {
  * Matches the security properties, which never cause an "unused property" warning. Kafka's tools also ignore them
  * silently on a plaintext connection.
  */
-const securityKeys = /^(ssl|sasl)\./;
+const securityPrefix = /^(ssl|sasl)\./;
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 
@@ -40,8 +43,7 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
   if (!protocols.includes(protocol)) {
     throw new Error(`${file}: invalid security.protocol ${protocol}: expected one of ${protocols.join(', ')}`);
   }
-  const known = new Set(['security.protocol', ...Object.values(keys).flat()]);
-  const ignored = [...properties.keys()].filter((key) => !known.has(key) && !securityKeys.test(key));
+  const ignored = ignoredProperties(properties, file);
   const first = (...names: readonly string[]): string | undefined =>
     names.map((name) => properties.get(name)).find((value) => value !== undefined);
   const wrongTime = keys.timeoutMs.find((key) => !/^\d+$/.test((properties.get(key) ?? '0').trim()));
@@ -50,7 +52,11 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
   }
   const jaas = protocol.startsWith('SASL_') ? jaasOptionsOf(properties.get('sasl.jaas.config'), file) : undefined;
   const sasl = jaas && saslOf(properties, jaas, file);
-  const warnings = ignored.map((key) => `ignoring unsupported property ${key}`);
+  const warnings = [
+    ...new Set(ignored.map(([key, value]) => `ignoring unsupported property ${unknownKeyText(key, value)}`)),
+  ];
+  const hasOtherAddress = ignored.some(([key, value]) => addressLike.test(`${key}=${value}`));
+  const isUnderstood = ignored.length < properties.size && !hasOtherAddress;
   if (jaas && sasl) warnings.push(...jaasWarnings(jaas, sasl.mechanism, 'client'));
   const settings = {
     bootstrapServers: first(...keys.bootstrapServers),
@@ -61,9 +67,27 @@ export function clientPropertiesOf(properties: ReadonlyMap<string, string>, file
     ...(Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) as ClientSettings),
     ...(sasl && { sasl }),
     ...(first(...keys.registry) !== undefined && { registry: registryPropertiesOf(properties) }),
+    ...(!(settings.bootstrapServers ?? isUnderstood) && { isAddressMissing: true }),
     usesTls: protocol.endsWith('SSL'),
     warnings: warnings.map((warning) => `${file}: ${warning}`),
   };
+}
+
+/** Matches `metadata.broker.list=kafka`, a value with a port, or a bare `kafka:9092`, which is the key `kafka`. */
+const addressLike = /bootstrap|broker|server|host|\w:\d{2,5}\b|=\d?909\d\b/i;
+
+/** Returns the properties that the CLI does not use. Throws if one is probably a misspelled critical property. */
+function ignoredProperties(properties: ReadonlyMap<string, string>, file: string): [string, string][] {
+  const saslKeys = ['sasl.mechanism', 'sasl.username', 'sasl.password'];
+  const known = ['security.protocol', ...Object.values(keys).flat(), ...saslKeys, ...securityKeys()];
+  const unknown = [...properties].filter(([key]) => !known.includes(key));
+  for (const [key] of unknown) {
+    const meant = nearMissOf(key, known);
+    // A file that is shared with other clients may have their spelling too, such as librdkafka's sasl.mechanisms.
+    if (meant === undefined || (properties.has(meant) && properties.get(meant) === properties.get(key))) continue;
+    throw new Error(`${file}: unknown property ${key}: did you mean ${meant}? Correct or remove it`);
+  }
+  return unknown.filter(([key]) => !securityPrefix.test(key));
 }
 
 const keys = {
@@ -111,7 +135,7 @@ function oauthOptionsOf(
   file: string,
 ): SaslOptions {
   try {
-    const provider = new IdentityProvider(options, (path) => readFile(path));
+    const provider = new IdentityProvider(options, readLimitedFile);
     return { mechanism: 'OAUTHBEARER', token: tokenSourceOf((key) => properties.get(key), provider) };
   } catch (error) {
     throw new Error(`${file}: ${errorMessage(error)}`, { cause: error });

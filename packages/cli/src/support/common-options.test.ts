@@ -74,3 +74,36 @@ test('an unreachable cluster fails immediately on a terminal, but not in a scrip
   process.stderr.isTTY = false;
   expect(await run()).toBe('begun');
 });
+
+const named = 'bootstrap.servers=prod:9092\r\n';
+
+test.for([Buffer.from(`\ufeff${named}`), Buffer.from(`\ufeff${named}`, 'utf16le')])(
+  'a client file with a byte order mark names its cluster (%#)',
+  async (bytes) => {
+    const file = join(directory, 'marked.properties');
+    writeFileSync(file, bytes);
+    expect(await parse('--command-config', file)).toMatchObject({ bootstrapServer: 'prod:9092' });
+  },
+);
+
+test.each([
+  ['', 'does not set bootstrap.servers'],
+  ['bootstrap.servers=', 'does not set bootstrap.servers'],
+  ['prod:9092\nclient.id=me', 'does not set bootstrap.servers'],
+  ['metadata.broker.list=prod\nclient.id=me', 'does not set bootstrap.servers'],
+  ['{ "address": "prod" }', 'does not set bootstrap.servers'],
+  ['bootstrap.server=prod:9092', 'did you mean bootstrap.servers?'],
+  ['bootstrap-server: prod:9092', 'did you mean bootstrap.servers?'],
+  [`${named}security.protocl=SSL`, 'did you mean security.protocol?'],
+  [`${named}ssl.trustore.location=ca.pem`, 'did you mean ssl.truststore.location?'],
+])('the client file %j is rejected', async (content, message) => {
+  const file = join(directory, 'misread.properties');
+  writeFileSync(file, content);
+  await expect(parse('--command-config', file)).rejects.toThrow(message);
+});
+
+test('a client file with only other known properties uses the default address', async () => {
+  const file = join(directory, 'local.properties');
+  writeFileSync(file, 'client.id=me\nbatch.size=16384\n');
+  expect(await parse('--command-config', file)).toMatchObject({ bootstrapServer: 'localhost:9092', clientId: 'me' });
+});

@@ -1,5 +1,4 @@
 /** The options shared by all commands that connect to a cluster. */
-import { readFileSync } from 'node:fs';
 import type { Kafka, KafkaOptions, SaslOptions } from '@tidelog/client';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { checkReachable, createClient, explainLostBroker } from './admin.ts';
@@ -50,14 +49,15 @@ function configFileOf(command: Command): string | undefined {
 
 /** Reads a client properties file and the certificates that it names, and prints its warnings. */
 export async function readClientConfig(file: string): Promise<ClientProperties & Pick<CommonFlags, 'tls'>> {
-  const { collectProperties } = await import('@tidelog/config');
+  const { readLimitedFile } = await import('@tidelog/base/text-file');
+  const { readProperties } = await import('@tidelog/config');
   const { tlsOfProperties } = await import('@tidelog/security');
   const { clientPropertiesOf } = await import('./client-properties.ts');
-  const texts = collectProperties({ file: readFileSync(file, 'utf8') });
+  const texts = readProperties(file);
   const properties = clientPropertiesOf(texts, file);
   for (const warning of properties.warnings) console.error(warning);
   if (!properties.usesTls) return properties;
-  return { ...properties, tls: await tlsOfProperties(texts, (path) => readFileSync(path)) };
+  return { ...properties, tls: await tlsOfProperties(texts, readLimitedFile) };
 }
 
 /** Applies the properties file. It overrides the environment and defaults, but not command-line options. */
@@ -65,6 +65,9 @@ async function readCommandConfig(command: Command): Promise<void> {
   const file = configFileOf(command);
   if (file === undefined) return;
   const properties = await readClientConfig(file);
+  if (command.getOptionValueSource('bootstrapServer') === 'default' && properties.isAddressMissing) {
+    throw new Error(`${file} does not set bootstrap.servers: add that property, or specify --bootstrap-server`);
+  }
   const take = (option: string, key: keyof ClientSettings): void => {
     const value = properties[key];
     if (value !== undefined && command.getOptionValueSource(option) !== 'cli') command.setOptionValue(option, value);

@@ -6,7 +6,7 @@
  * An election file omits `replicas`, and a delete-records file has `offset` instead. Unknown fields are rejected,
  * because ignoring a misspelled field could cause an operation that cannot be undone.
  */
-import { readFileSync } from 'node:fs';
+import { readTextFile } from '@tidelog/base/text-file';
 import { errorMessage } from '@tidelog/base';
 
 export interface PartitionEntry {
@@ -71,9 +71,12 @@ export function byTopic<Entry extends { readonly topic: string }>(entries: reado
   return Map.groupBy(entries, ({ topic }) => topic);
 }
 
+/** A plan for a large cluster lists several hundred thousand partitions. */
+const maxBytes = 256 * 1024 * 1024;
+
 function parsed(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(path, 'utf8'));
+    return JSON.parse(readTextFile(path, { maxBytes }));
   } catch (error) {
     throw new Error(`cannot read ${path}: ${errorMessage(error)}`, {
       cause: error,

@@ -2,9 +2,10 @@
  * Stores named connection profiles. A profile is a client properties file, the format of `--command-config`, so Kafka's
  * tools can use it too.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { readTextFile } from '@tidelog/base/text-file';
 
 const suffix = '.properties';
 
@@ -31,7 +32,7 @@ export function profileNames(): string[] {
 }
 
 export function currentProfile(): string | undefined {
-  return existsSync(currentFile()) ? readFileSync(currentFile(), 'utf8').trim() : undefined;
+  return existsSync(currentFile()) ? readTextFile(currentFile()).trim() : undefined;
 }
 
 export function setCurrentProfile(name: string | undefined): void {

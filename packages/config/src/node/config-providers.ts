@@ -6,19 +6,23 @@
  * As in Kafka, `config.providers` and `config.providers.<name>.class` define additional provider names. Placeholders
  * are resolved only in the static configuration, never in dynamic configuration received over the network.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '@tidelog/base';
-import { parse } from 'dot-properties';
+import { readTextFile } from '@tidelog/base/text-file';
 import { ConfigError } from '../config-value.ts';
+import { checkEscapes, parseProperties, readPropertiesFile } from './properties-file.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
-type Provide = (path: string, name: string, environment: Environment) => string | undefined;
+type Provide = (path: string, name: string, environment: Environment, setting: string) => string | undefined;
 
 const providers: Readonly<Record<string, Provide>> = {
   env: (_path, name, environment) => environment[name],
-  file: (path, name) => (parse(readFileSync(path, 'utf8')) as Record<string, string>)[name],
-  directory: (path, name) => readFileSync(join(path, name), 'utf8'),
+  file: (path, name, _environment, setting) => {
+    const property = parseProperties(readPropertiesFile(path), path).findLast(({ key }) => key === name);
+    if (property !== undefined) checkEscapes(setting, property);
+    return property?.value;
+  },
+  directory: (path, name) => readTextFile(join(path, name)),
 };
 /** The supported Kafka provider classes, by simple class name. */
 const classes: Readonly<Record<string, Provide | undefined>> = {
@@ -54,7 +58,7 @@ export function withProvidedValues(texts: ReadonlyMap<string, string>, environme
       key,
       text.replaceAll(reference, (whole, name: string, path: string | undefined, field: string) => {
         const provide = named[name];
-        return provide === undefined ? whole : valueOf(key, whole, () => provide(path ?? '', field, environment));
+        return provide === undefined ? whole : valueOf(key, whole, () => provide(path ?? '', field, environment, key));
       }),
     );
   }

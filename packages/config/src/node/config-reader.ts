@@ -3,12 +3,19 @@
  * override. Reading an invalid value throws. Everything else reads `Settings`, which requires all values to be valid.
  *
  * An unknown key is not an error, because other Kafka distributions and Kubernetes set variables of their own. It
- * causes a warning that suggests the closest known key.
+ * causes a warning that suggests the closest known key. The exception is a near miss of a critical key.
  */
 import { getOrCreate } from '@tidelog/base';
 import type { ConfigValue } from '../config-definition.ts';
-import { brokerDefinition, configDefinitions, type BrokerKey, type BrokerSettings } from '../config-tables.ts';
+import {
+  brokerDefinition,
+  configDefinitions,
+  unprefixedKey,
+  type BrokerKey,
+  type BrokerSettings,
+} from '../config-tables.ts';
 import { ConfigError } from '../config-value.ts';
+import { isCriticalKey, nearMissOf, unknownKeyText } from '../near-misses.ts';
 import { nearestKey } from '../nearest-key.ts';
 import { settingOf } from '../settings.ts';
 import { budgetKeyError } from '../state-limits.ts';
@@ -35,6 +42,18 @@ export class ConfigReader {
   /** Validates every known key that is set, including keys that no code reads. */
   checkAll(checks: Checks): void {
     for (const key of this.texts.keys()) if (brokerDefinition(key) !== undefined) checks.run(() => this.#value(key));
+  }
+
+  /** Rejects each key that is probably a misspelled critical one. `protocols` is keyed by lowercase listener names. */
+  checkSpelling(checks: Checks, protocols: () => ReadonlyMap<string, string>): void {
+    const usesSasl = (): boolean => [...protocols().values()].some((protocol) => protocol.startsWith('SASL_'));
+    for (const key of this.texts.keys()) {
+      checks.run(() => {
+        const meant = isUnknown(key) ? nearMissOf(key, knownKeys()) : withListenerSpelled(key, protocols);
+        if (meant === undefined || meant === key || (meant.startsWith('sasl.') && !usesSasl())) return;
+        throw new ConfigError(key, `unknown setting ${key}: did you mean ${meant}? Correct or remove it`);
+      });
+    }
   }
 
   /** Returns `listener.name.<listener>.<key>` if that is set, and `key` otherwise. */
@@ -85,16 +104,31 @@ function parsed(key: string, text: string | undefined): ConfigValue | ConfigErro
 /** Supported keys that are not in Kafka's table of broker settings. */
 const otherKeys: readonly string[] = [...authorizerKeys, ...imageSecretKeys];
 
+const knownKeys = (): string[] => [...configDefinitions.broker.keys(), ...otherKeys];
+
+function isUnknown(key: string): boolean {
+  return brokerDefinition(key) === undefined && !otherKeys.includes(key) && budgetKeyError(key) === undefined;
+}
+
+/** Corrects the case, or one letter, of the listener in a critical key. Nodes may have numbered listeners. */
+function withListenerSpelled(key: string, protocols: () => ReadonlyMap<string, string>): string | undefined {
+  const [, name, next, rest] = /^listener\.name\.([^.]+)\.([^.]+)\.(.+)$/.exec(key) ?? [];
+  if (name === undefined || !isCriticalKey(unprefixedKey(key))) return undefined;
+  // In an environment variable, the underscore of a name such as SASL_SSL becomes a dot unless it is doubled.
+  const isNextInPrefix = unprefixedKey(key) === rest;
+  if (isNextInPrefix && protocols().has(`${name}_${next}`)) return `listener.name.${name}_${next}.${rest}`;
+  const meant = nearestKey(name.toLowerCase(), protocols().keys(), /\d/.test(name) ? 0 : 1);
+  return meant && `listener.name.${meant}.${next}.${rest}`;
+}
+
 /** Returns a warning about the unknown keys, if there are any. */
 function warningsOf(texts: Properties): string[] {
-  const known = [...configDefinitions.broker.keys()];
-  const unknown = [...texts.keys()]
-    .filter(
-      (key) => brokerDefinition(key) === undefined && !otherKeys.includes(key) && budgetKeyError(key) === undefined,
-    )
-    .map((key) => {
+  const known = knownKeys();
+  const unknown = [...texts]
+    .filter(([key]) => isUnknown(key))
+    .map(([key, value]) => {
       const nearest = nearestKey(key, known);
-      return nearest === undefined ? key : `${key} (did you mean ${nearest}?)`;
+      return nearest === undefined ? unknownKeyText(key, value) : `${key} (did you mean ${nearest}?)`;
     });
-  return unknown.length === 0 ? [] : [`ignoring unknown settings: ${unknown.join(', ')}`];
+  return unknown.length === 0 ? [] : [`ignoring unknown settings: ${[...new Set(unknown)].join(', ')}`];
 }

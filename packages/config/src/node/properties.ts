@@ -1,12 +1,11 @@
 /**
- * Collects a node's settings. In increasing order of precedence, the sources are `server.properties`, `KAFKA_*`
- * environment variables and `--override key=value`.
+ * Collects a node's settings. In increasing order of precedence, the sources are the variable `TIDELOG_DEFAULTS`, which
+ * the image and the systemd unit set, `server.properties`, `KAFKA_*` environment variables and `--override key=value`.
  *
  * Variable names follow the apache/kafka Docker image, so its Compose files work unchanged. The prefix is removed, the
  * name is lowercased, and `___` becomes `-`, `__` becomes `_` and `_` becomes `.`. For example, KAFKA_NODE_ID sets
  * node.id. The `KAFKA_CFG_*` variables of Bitnami's image work the same way and take precedence.
  */
-import { parse } from 'dot-properties';
 import {
   bitnamiDefaults,
   bitnamiPrefix,
@@ -15,6 +14,7 @@ import {
   type Setting,
 } from './bitnami-variables.ts';
 import { withProvidedValues } from './config-providers.ts';
+import { parseConfigFile, readPropertiesFile } from './properties-file.ts';
 
 export type Properties = ReadonlyMap<string, string>;
 
@@ -53,6 +53,11 @@ export function collectProperties(sources: PropertySources): Map<string, string>
   return new Map(Array.from(provided, ([key, value]) => [key, value.trim()]));
 }
 
+/** Reads a properties file that no variable overrides, such as a client's. */
+export function readProperties(path: string): Map<string, string> {
+  return collectProperties({ file: readPropertiesFile(path), path });
+}
+
 /** Returns the file, variable or option that set a key. For an unset key, returns the path of the properties file. */
 export function originOf(key: string, sources: PropertySources): string | undefined {
   const setting = settingsOf(sources).findLast((one) => one.key === key);
@@ -75,7 +80,8 @@ function* givenSettingsOf({
   environment = {},
   overrides = [],
 }: PropertySources): Generator<Setting> {
-  for (const [key, value] of Object.entries(parse(file) as Record<string, string>)) yield { key, value, origin: path };
+  yield* settingsIn(environment['TIDELOG_DEFAULTS'] ?? '', 'TIDELOG_DEFAULTS');
+  yield* settingsIn(file, path);
   // Users of the Kafka image pass their JAAS file through this Java system property.
   const jaasFile = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(environment['KAFKA_OPTS'] ?? '')?.[1];
   if (jaasFile !== undefined) yield { key: 'sasl.jaas.file', value: jaasFile, origin: 'KAFKA_OPTS' };
@@ -90,9 +96,13 @@ function* givenSettingsOf({
   }
   for (const override of overrides) {
     const at = override.indexOf('=');
-    if (at <= 0) throw new Error(`invalid --override "${override}": expected key=value`);
+    if (at <= 0) throw new Error(`invalid --override "${override.split(/[^\w.-]/)[0]}": expected key=value`);
     yield { key: override.slice(0, at).trim(), value: override.slice(at + 1).trim(), origin: '--override' };
   }
+}
+
+function settingsIn(text: string, origin: string): Setting[] {
+  return parseConfigFile(text, origin).map(({ key, value }) => ({ key, value, origin }));
 }
 
 function keyOfVariable(name: string): string {

@@ -5,10 +5,10 @@
  * They come from JAAS settings per listener and mechanism, as in Kafka, or from `sasl.users.file`. That file has one
  * `name=password` entry per line and serves both PLAIN and SCRAM. `sasl.users` holds such entries inline.
  */
-import { ConfigError, hasPlaceholder, type ConfigReader } from '@tidelog/config';
+import { ConfigError, decodeProperties, hasPlaceholder, parseUsers, type ConfigReader } from '@tidelog/config';
 import { errorMessage, type Disk } from '@tidelog/base';
-import { parse } from 'dot-properties';
-import { parseJaasFile, parseJaasConfig, type JaasLoginModule } from '../sasl/core/jaas.ts';
+import { decodeText, maxTextFileBytes } from '@tidelog/base/text-file';
+import { parseJaasFile, parseJaasConfig, withoutJaasComments, type JaasLoginModule } from '../sasl/core/jaas.ts';
 import type { SaslMechanism } from './sasl-settings.ts';
 
 export interface Credentials {
@@ -34,14 +34,20 @@ export class ConfiguredUsers {
   /** Throws a ConfigError if `sasl.users.file` or `sasl.jaas.file` cannot be read or parsed. */
   constructor(reader: ConfigReader, disk: Pick<Disk, 'readFile'>) {
     this.#reader = reader;
-    const read = <T>(key: 'sasl.users.file' | 'sasl.jaas.file', parseText: (text: string) => T): T | undefined => {
+    const read = <T>(
+      key: 'sasl.users.file' | 'sasl.jaas.file',
+      parse: (bytes: Buffer, path: string) => T,
+    ): T | undefined => {
       const path = reader.get(key);
       if (path === null) return undefined;
-      return withConfigError(key, `cannot read ${path}`, () => parseText(disk.readFile(path).toString()));
+      return withConfigError(key, `cannot read ${path}`, () => parse(disk.readFile(path, maxTextFileBytes), path));
     };
-    this.#users = new Map(Object.entries(read('sasl.users.file', parse) ?? {}) as [string, string][]);
-    this.#entries = read('sasl.jaas.file', parseJaasFile) ?? new Map();
-    for (const [user, password] of this.#users) checkPassword('sasl.users.file', `the password of ${user}`, password);
+    const users = read('sasl.users.file', (bytes, path) => parseUsers(decodeProperties(bytes, path), path));
+    this.#users = passwordsOf('sasl.users.file', users ?? []);
+    this.#entries =
+      read('sasl.jaas.file', (bytes, path) => {
+        return parseJaasFile(decodeText(bytes, path, { withoutComments: withoutJaasComments }));
+      }) ?? new Map();
     for (const { options } of [...this.#entries.values()].flat()) checkJaasPasswords('sasl.jaas.file', options);
   }
 
@@ -94,11 +100,16 @@ export class ConfiguredUsers {
 
   #usersOf(listener: string): Map<string, string> {
     const key = this.#reader.keyFor(listener, 'sasl.users');
-    const inline = Object.entries(parse(this.#reader.get(key) ?? '')) as [string, string][];
-    // The message does not name the user, because a malformed line may be a password.
-    for (const [, password] of inline) checkPassword(key, 'a password', password);
-    return new Map([...this.#users, ...inline]);
+    const text = this.#reader.get(key) ?? '';
+    const inline = withConfigError(key, 'invalid entry', () => parseUsers(text, 'its value'));
+    return new Map([...this.#users, ...passwordsOf(key, inline)]);
   }
+}
+
+function passwordsOf(key: string, users: ReturnType<typeof parseUsers>): Map<string, string> {
+  // The message does not name the user, because a malformed line may be a password.
+  for (const { value, place } of users) checkPassword(key, () => `the password in ${place()}`, value);
+  return new Map(users.map(({ key: user, value }) => [user, value]));
 }
 
 function jaasKey(listener: string, mechanism: SaslMechanism): `listener.name.${string}` {
@@ -109,17 +120,17 @@ function jaasKey(listener: string, mechanism: SaslMechanism): `listener.name.${s
  * Rejects passwords that anyone could guess, such as an unresolved config provider placeholder. A placeholder stays
  * unresolved if its provider is unknown, or if it is in a JAAS or users file, where providers do not apply.
  */
-function checkPassword(key: string, name: string, password: string): void {
-  if (password === '') throw new ConfigError(key, `${key}: ${name} is empty. Set a password or remove the entry`);
+function checkPassword(key: string, name: () => string, password: string): void {
+  if (password === '') throw new ConfigError(key, `${key}: ${name()} is empty. Set a password or remove the entry`);
   if (!hasPlaceholder(password)) return;
   const rule = 'The env, file and directory providers apply only to the node configuration';
   const fix = 'write the password itself, or use one of them in sasl.jaas.config';
-  throw new ConfigError(key, `${key}: ${name} contains an unresolved config provider placeholder. ${rule}: ${fix}`);
+  throw new ConfigError(key, `${key}: ${name()} contains an unresolved config provider placeholder. ${rule}: ${fix}`);
 }
 
 function checkJaasPasswords(key: string, options: JaasLoginModule['options']): void {
   for (const [name, value] of options) {
-    if (name === 'password' || name.startsWith(userPrefix)) checkPassword(key, `option ${name}`, value);
+    if (name === 'password' || name.startsWith(userPrefix)) checkPassword(key, () => `option ${name}`, value);
   }
 }
 

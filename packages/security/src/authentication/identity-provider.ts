@@ -6,6 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import type { ConnectionOptions } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { createHttpsAgent, errorMessage, type Millis } from '@tidelog/base';
+import { decodeText } from '@tidelog/base/text-file';
 import type { Properties } from '@tidelog/config';
 import { tlsOfProperties } from '../tls/client-tls.ts';
 import type { ReadFile } from '../tls/key-stores.ts';
@@ -40,7 +41,10 @@ export class IdentityProvider {
   /** Returns the parsed body of a successful response. Every error names the endpoint and the cause. */
   async read<T>(url: URL, request: ProviderRequest, parse: (body: string) => T): Promise<T> {
     try {
-      if (url.protocol === 'file:') return parse(String(await this.#readFile(fileURLToPath(url))));
+      if (url.protocol === 'file:') {
+        const path = fileURLToPath(url);
+        return parse(decodeText(await this.#readFile(path), path));
+      }
       const { status, body } = await send(url, await this.loadTls(), request);
       if (status < 300) return parse(body);
       const { error } = fieldsOf(body);

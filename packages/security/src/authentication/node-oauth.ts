@@ -1,5 +1,6 @@
 /** A node's use of its identity providers: the keys for its OAUTHBEARER listeners, and its own tokens. */
 import { errorMessage, getOrCreate, silentLogger, type Logger, type Millis, type World } from '@tidelog/base';
+import { maxTextFileBytes } from '@tidelog/base/text-file';
 import type { ConfigReader } from '@tidelog/config';
 import type { Token } from '../sasl/client-mechanisms.ts';
 import type { CheckToken } from '../sasl/server-mechanisms.ts';
@@ -47,7 +48,9 @@ export class NodeOAuth {
   provider(listener: string): IdentityProvider {
     return getOrCreate(this.#providers, listener, () => {
       const jaasOptions = this.#users.jaasOf(listener, mechanism)?.options ?? new Map<string, string>();
-      return new IdentityProvider(jaasOptions, (path) => this.#options.world.disk.readFileAsync(path));
+      return new IdentityProvider(jaasOptions, (path) =>
+        this.#options.world.disk.readFileAsync(path, maxTextFileBytes),
+      );
     });
   }
 

@@ -48,6 +48,9 @@ const files: Readonly<Record<string, Buffer>> = {
   'node.p12': Buffer.from(keyStore, 'base64'),
   'trusted.p12': Buffer.from(trustStore, 'base64'),
   'node.pem': Buffer.from(`${testNode.cert}${lockedKey}`),
+  'utf16.pem': Buffer.from(`\ufeff${testCa.replaceAll('\n', '\r\n')}`, 'utf16le'),
+  'commented.pem': Buffer.from(`friendlyName: Zoë\n${testCa}`, 'latin1'),
+  'unmarked.pem': Buffer.from(testCa, 'utf16le'),
   'empty.pem': Buffer.from('nothing'),
   'node.jks': Buffer.from('feedfeed00000002', 'hex'),
 };
@@ -95,4 +98,15 @@ test.each([
   [{ 'ssl.truststore.certificates': 'nothing' }, 'no certificate found'],
 ])('rejects %o and reports the reason', async (settings, reason) => {
   await expect(stores(settings)).rejects.toThrow(reason);
+});
+
+const trusted = (path: string) => stores({ 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': path });
+
+test.each(['utf16.pem', 'commented.pem'])('%s equals the clean file', async (path) => {
+  expect(await trusted(path)).toEqual({ ca: [testCa] });
+});
+
+test('a PEM file that is not valid text is rejected, and PEM text in place of a path is not printed', async () => {
+  await expect(trusted('unmarked.pem')).rejects.toThrow('unmarked.pem is not valid text: save the file as UTF-8');
+  await expect(trusted(testNode.key)).rejects.toThrow(/: expected the path of a file, not PEM text$/);
 });

@@ -5,7 +5,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { ConfigError, type BrokerKey } from '@tidelog/config';
 import { errorMessage } from '@tidelog/base';
-import { pemBlocks } from './pem.ts';
+import { decodeText, textDecoderOf } from '@tidelog/base/text-file';
+import { onlyPemBlocks, pemBlocks } from './pem.ts';
 import { readPkcs12, type KeyStoreContent } from './pkcs12.ts';
 import type { SslSettings } from './ssl-settings.ts';
 
@@ -91,6 +92,7 @@ async function readFileOf(
 ): Promise<KeyStoreContent | undefined> {
   const path = ssl.of(keys.location);
   if (path === '') return undefined;
+  if (path.includes('-----BEGIN ')) return rejected(ssl, keys.location, 'expected the path of a file, not PEM text');
   const reject = (why: string): never => rejected(ssl, keys.location, `${path} ${why}`);
   let bytes: Buffer;
   try {
@@ -105,12 +107,15 @@ async function readFileOf(
         'PKCS12',
     );
   }
-  const blocks = contentOfPem(bytes.toString('latin1'));
-  const isPem = blocks.key !== undefined || blocks.certificates.length > 0;
+  const isPem = textDecoderOf(bytes, { fatal: false }).decode(bytes).replaceAll('\0', '').includes('-----BEGIN ');
   if (isPem !== (ssl.of(keys.type).toUpperCase() === 'PEM')) {
     return reject(isPem ? `is a PEM file: set ${keys.type}=PEM` : `is not a PEM file, but ${keys.type} is PEM`);
   }
-  if (isPem) return blocks;
+  try {
+    if (isPem) return contentOfPem(decodeText(bytes, path, { withoutComments: onlyPemBlocks }));
+  } catch (error) {
+    return rejected(ssl, keys.location, errorMessage(error));
+  }
   try {
     return await readPkcs12(bytes, ssl.of(keys.password));
   } catch (error) {

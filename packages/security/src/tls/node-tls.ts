@@ -1,4 +1,5 @@
 /** TLS setup of a node: the certificates of every TLS listener that the node serves or connects to. */
+import { maxTextFileBytes } from '@tidelog/base/text-file';
 import { withImageSecrets, type ConfigTexts, type Properties } from '@tidelog/config';
 import type { ConnectionSecurity, ListenerTls } from '@tidelog/net';
 import type { SecurityConfig } from '../security-config.ts';
@@ -22,7 +23,7 @@ export class NodeTls {
   private constructor(options: NodeTlsOptions) {
     const { config, world } = options;
     this.#options = options;
-    this.#static = withImageSecrets(config.reader.texts, (path) => world.disk.readFile(path));
+    this.#static = withImageSecrets(config.reader.texts, (path) => world.disk.readFile(path, maxTextFileBytes));
   }
 
   /** Loads the certificates and starts watching them. Rejects with a ConfigError if any are missing or invalid. */

@@ -6,6 +6,11 @@ export interface PemBlock {
   readonly text: string;
 }
 
+/** Removes the text around the blocks, except for its line breaks. */
+export function onlyPemBlocks(text: string): string {
+  return text.replaceAll(/(-----BEGIN .*?-----END )|[^\r\n]/gs, '$1');
+}
+
 export function pemBlocks(text: string): PemBlock[] {
   const blocks = text.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs);
   return Array.from(blocks, ([whole, label = '', body = '']) => {

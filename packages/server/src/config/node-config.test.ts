@@ -196,8 +196,7 @@ test.each([
 });
 
 test('a setting for a listener that does not exist causes a warning', () => {
-  // KAFKA_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH is converted to the first of these keys.
-  const lost = ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.SSL.ssl.client.auth'];
+  const lost = ['listener.name.external.ssl.client.auth', 'listener.name.ssl2.ssl.client.auth'];
   const keys = [...lost, 'listener.name.ssl.ssl.client.auth', 'listener.name.http.ssl.client.auth'];
   const tls = { listeners: 'SSL://one:9092,CONTROLLER://localhost:9093', 'http.listeners': 'https://:8443' };
   const settings = { ...combined, ...tls, ...Object.fromEntries(keys.map((key) => [key, 'required'])) };
@@ -210,4 +209,45 @@ test('if other listeners use TLS, a plaintext controller listener must be mapped
   expect(invalidKeys(settings)).toEqual([map]);
   expect(invalidKeys({ ...settings, [map]: 'SSL:SSL,CONTROLLER:PLAINTEXT' })).toEqual([]);
   expect(invalidKeys({ listeners: 'SSL://one:9092' })).toEqual([]);
+});
+
+const secured = {
+  listeners: 'SASL_SSL://one:9092,CLIENTS://one:9094',
+  'listener.security.protocol.map': 'SASL_SSL:SASL_SSL,CLIENTS:SSL',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+};
+
+test.each([
+  ['authoriser.class.name', 'authorizer.class.name'],
+  ['authorizer.class', 'authorizer.class.name'],
+  ['Authorizer.Class.Name', 'authorizer.class.name'],
+  ['"authorizer.class.name"', 'authorizer.class.name'],
+  ['KAFKA_AUTHORIZER_CLASS_NAME', 'authorizer.class.name'],
+  ['super.user', 'super.users'],
+  ['listener', 'listeners'],
+  ['advertized.listeners', 'advertised.listeners'],
+  ['min.in.sync.replicas', 'min.insync.replicas'],
+  ['flush.before.ack', 'log.flush.before.ack'],
+  ['logs.dirs', 'log.dirs'],
+  ['ssl.enabled.mechanisms', 'sasl.enabled.mechanisms'],
+  ['listener.name.clients.ssl.client.auht', 'listener.name.clients.ssl.client.auth'],
+  ['listeners.name.clients.ssl.client.auth', 'listener.name.clients.ssl.client.auth'],
+  ['listener.name.CLIENTS.ssl.client.auth', 'listener.name.clients.ssl.client.auth'],
+  ['listener.name.client.ssl.client.auth', 'listener.name.clients.ssl.client.auth'],
+  ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.sasl_ssl.ssl.client.auth'],
+])('the near miss %s stops the start', (key, meant) => {
+  expect(() => nodeConfigOf(texts({ ...secured, [key]: 'required' }))).toThrow(`${key}: did you mean ${meant}?`);
+});
+
+test.each(['node.ip', 'cluster.id', 'security.protocol', 'sasl.username', 'advertised.port', 'service.host'])(
+  'the unknown key %s is a warning',
+  (key) => {
+    expect(nodeConfigOf(texts({ ...secured, [key]: '1' })).warnings.join()).toContain(`unknown settings: ${key}`);
+  },
+);
+
+test('a stray line that may be a secret is not printed', () => {
+  const stray = { MIGHAgEAMBMGByqGSM49: '', hunter2: '', 'correct.horse': '', abcd: '=' };
+  expect(nodeConfigOf(texts(stray)).warnings).toEqual(['ignoring unknown settings: [hidden]']);
 });

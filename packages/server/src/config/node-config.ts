@@ -94,14 +94,18 @@ export function nodeConfigOf(texts: Properties): NodeConfig {
   const registryListener = checks.run(() => httpListenerOf(reader, 'schema.registry.listeners'));
   const schemaRegistry = checks.run(() => schemaRegistryOf(reader));
   const authorizer = checks.run(() => authorizerSettingsOf(reader, sasl));
+  const protocols = checks.run(() => {
+    const used = [...all().map(({ listenerName }) => listenerName), ...controllerListenerNames()];
+    const http = { http: httpListener(), admin: adminListener(), registry: registryListener() };
+    return protocolsInUse(used, securityProtocols(), http);
+  });
+  reader.checkSpelling(checks, protocols);
   checkOtherSettings(reader, checks);
   checks.finish(reader.warnings);
   const nodeListeners = [controllerListenerNames()[0] ?? '', interBrokerListenerName()].filter((name) => {
     return securityProtocols().get(name) === 'PLAINTEXT' && name !== sasl().privateListener;
   });
-  const used = [...all().map(({ listenerName }) => listenerName), ...controllerListenerNames()];
-  const http = { http: httpListener(), admin: adminListener(), registry: registryListener() };
-  const layout = { protocols: protocolsInUse(used, securityProtocols(), http), logDirs: logDirs(), ...roles() };
+  const layout = { protocols: protocols(), logDirs: logDirs(), ...roles() };
   return {
     reader,
     settings: new Settings(reader.texts, getHeapStatistics().heap_size_limit),

@@ -170,12 +170,18 @@ test("the SCRAM salt of an unknown user cannot be used to verify a guess of the 
 });
 
 test.each([
-  ['sasl.users.file', 'alice=\n', 'the password of alice is empty'],
-  ['sasl.users.file', 'alice\n', 'the password of alice is empty'],
-  ['sasl.users.file', 'alice=${env:PASSWORD}\n', 'the password of alice contains an unresolved'],
-  ['sasl.jaas.file', 'KafkaServer { PlainLoginModule required user_bob="${env:X}"; };', 'option user_bob contains'],
+  ['sasl.users.file', 'alice=\n', /the password in line 1 of \S+ is empty/],
+  ['sasl.users.file', 'a=b\nalice\n', /the password in line 2 of \S+ is empty/],
+  ['sasl.users.file', 'alice=${env:PASSWORD}\n', /the password in line 1 of \S+ contains an unresolved/],
+  ['sasl.users.file', 'a=b\nalice=pa\\ss\n', /cannot read \S+ line 2 of \S+ Java's escape rules/],
+  [
+    'sasl.jaas.file',
+    'KafkaServer {\nPlainLoginModule required user_bob="pa\\ss"; };',
+    /cannot read \S+ line 2: Java's/,
+  ],
+  ['sasl.jaas.file', 'KafkaServer { PlainLoginModule required user_bob="${env:X}"; };', /option user_bob contains/],
 ])('%s with the content %j is rejected', async (key, content, message) => {
-  expect(await configError({ ...secured, [key]: fileOf(content) })).toContain(`${key}: ${message}`);
+  expect(await configError({ ...secured, [key]: fileOf(content) })).toMatch(new RegExp(`^${key}: ${message.source}`));
 });
 
 test('an empty SCRAM password in a JAAS setting is rejected', async () => {

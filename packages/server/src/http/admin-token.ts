@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { ConfigError, SettingsError } from '@tidelog/config';
 import { DiskError, type Logger, type World } from '@tidelog/base';
+import { decodeText, maxTextFileBytes } from '@tidelog/base/text-file';
 import type { NodeConfig } from '../config/node-config.ts';
 
 const fileKey = 'admin.token.file';
@@ -19,7 +20,7 @@ export function loadAdminToken({ disk, random }: World, logger: Logger, config: 
   const invalid = (why: string): Error => new SettingsError([new ConfigError(fileKey, `${fileKey}: ${why}`)]);
   try {
     if (disk.stat(path) !== undefined) {
-      const stored = disk.readFile(path).toString().trim();
+      const stored = decodeText(disk.readFile(path, maxTextFileBytes), path).trim();
       if (stored === '') throw invalid(`${path} is empty. Delete the file to generate a token`);
       return stored;
     }

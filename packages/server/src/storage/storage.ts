@@ -3,6 +3,7 @@
  * (KIP-858). A directory of another cluster or node is rejected and never overwritten.
  */
 import { DiskError, randomUuid, unknownFormat, type Disk, type Random, type Uuid } from '@tidelog/base';
+import { decodeProperties } from '@tidelog/config';
 import { parse, stringify } from 'dot-properties';
 
 /**
@@ -39,7 +40,7 @@ export class StorageError extends Error {
 export function readIdentity(disk: Disk, path: string): DirectoryIdentity | undefined {
   const file = `${path}/meta.properties`;
   if (disk.stat(file) === undefined) return undefined;
-  const properties = parse(disk.readFile(file).toString('utf8')) as Record<string, string | undefined>;
+  const properties = parse(decodeProperties(disk.readFile(file), file)) as Record<string, string | undefined>;
   const { version = directoryVersion } = properties;
   if (version !== directoryVersion) throw new StorageError(unknownFormat(file, version));
   const clusterId = properties['cluster.id'];

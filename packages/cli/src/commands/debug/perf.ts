@@ -2,7 +2,7 @@
  * `tidelog debug perf`: measures producer and consumer throughput and end-to-end latency, like Kafka's performance
  * tools.
  */
-import { readFileSync } from 'node:fs';
+import { readTextFile } from '@tidelog/base/text-file';
 import type { Kafka, ProducerOptions } from '@tidelog/client';
 import { Option, type Command } from 'commander';
 import { latencySummaryLines } from '../../perf/core/kafka-lines.ts';
@@ -161,11 +161,13 @@ async function measured(flags: CommonFlags, measure: (kafka: Kafka) => Promise<S
   if (flags.json === true) printJson(summary);
 }
 
+const maxPayloadFileBytes = 256 * 1024 * 1024;
+
 /** Returns a source of record values: the lines of --payload-file in rotation, or seeded pseudorandom letters. */
 function valuesOf({ payloadFile, recordSize }: ProduceFlags): (index: number) => Buffer {
   if (payloadFile !== undefined) {
-    const lines = readFileSync(payloadFile, 'utf8')
-      .split(/\r?\n/)
+    const lines = readTextFile(payloadFile, { maxBytes: maxPayloadFileBytes })
+      .split(/\r\n?|\n/)
       .filter((line) => line !== '');
     if (lines.length === 0) throw new Error(`payload file ${payloadFile} is empty`);
     const payloads = lines.map((line) => Buffer.from(line));

@@ -3,8 +3,9 @@
  * for a node and a client. Later runs reuse the CA to add a client or to reissue the node certificate for other host
  * names.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { readTextFile } from '@tidelog/base/text-file';
 import type { Command } from 'commander';
 import { collect } from '../../support/common-options.ts';
 import { printLines } from '../../support/escaped-console.ts';
@@ -48,7 +49,7 @@ async function createCertificates(to: string, { host, user, days: validity }: De
   const write = (name: string, ...texts: readonly string[]): void => {
     writeFileSync(join(directory, name), texts.join(''), { mode: 0o600 });
   };
-  const read = (name: string): string => readFileSync(join(directory, name), 'utf8');
+  const read = (name: string): string => readTextFile(join(directory, name));
   const isNew = !existsSync(join(directory, 'ca.key'));
   const authority = isNew
     ? await createCertificateAuthority({ ...common, commonName: 'development CA' })

@@ -17,7 +17,7 @@ interface Token {
 }
 
 /** Matches a comment, a quoted string, a punctuation character or a word. */
-const tokenPattern = /\/\/[^\n]*|\/\*.*?\*\/|#[^\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|[=;{}]|[^\s=;{}"']+/gs;
+const tokenPattern = /\/\/[^\r\n]*|\/\*.*?\*\/|#[^\r\n]*|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|[=;{}]|[^\s=;{}"']+/gs;
 
 /** Parses a `sasl.jaas.config` value. Throws on a syntax error; the message never includes option values. */
 export function parseJaasConfig(text: string): JaasLoginModule {
@@ -43,11 +43,22 @@ export function parseJaasFile(text: string): ReadonlyMap<string, readonly JaasLo
 }
 
 function tokensOf(text: string): Token[] {
-  return Array.from(text.matchAll(tokenPattern), ([whole, double, single]) => {
+  return Array.from(text.matchAll(tokenPattern), ({ 0: whole, 1: double, 2: single, index }) => {
     const quoted = double ?? single;
     if (quoted === undefined) return { text: whole, isQuoted: false };
+    if (!quoted.includes('-----BEGIN ') && quoted.replaceAll(/\\[\\"']/g, '').includes('\\')) {
+      const line = text.slice(0, index).split('\n').length;
+      throw new Error(`line ${line}: Java's escape rules would drop a backslash. Write it as \\\\, or remove it`);
+    }
     return { text: quoted.replaceAll(/\\(.)/gs, (_, sign: string) => escapes[sign] ?? sign), isQuoted: true };
-  }).filter(({ text, isQuoted }) => isQuoted || !/^(\/\/|\/\*|#)/.test(text));
+  }).filter(({ text, isQuoted }) => isQuoted || !commentStart.test(text));
+}
+
+const commentStart = /^(\/\/|\/\*|#)/;
+
+/** Removes the comments of a JAAS file, except for their line breaks. */
+export function withoutJaasComments(text: string): string {
+  return text.replaceAll(tokenPattern, (token) => (commentStart.test(token) ? token.replaceAll(/./g, '') : token));
 }
 
 const moduleCount = (tokens: readonly Token[]): number =>
