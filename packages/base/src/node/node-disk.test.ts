@@ -34,7 +34,7 @@ test('an append does not wait behind a backlog of syncs', async () => {
   syncBuiltinESMExports();
   vi.stubEnv('UV_THREADPOOL_SIZE', '16');
   const disk = new NodeDisk();
-  const isolated = disk.isolate(path, () => undefined);
+  const isolated = disk.isolate(path);
   onTestFinished(() => {
     isolated.close();
     vi.unstubAllEnvs();

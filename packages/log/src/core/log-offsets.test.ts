@@ -38,7 +38,13 @@ test.each<[string, (offsets: LogOffsets) => void]>([
   expect(() => change(offsetsOf(10, 40, 50))).toThrow(/cannot decrease|out of order/);
 });
 
-test.each<[Exclude<keyof LogOffsets, keyof typeof found | 'next' | 'loaded'>, number, Partial<LogOffsets>]>([
+test.each<
+  [
+    Exclude<keyof LogOffsets, keyof typeof found | 'next' | 'loaded' | 'hasUnsyncedBuffers'>,
+    number,
+    Partial<LogOffsets>,
+  ]
+>([
   ['accepted', 60, {}],
   ['written', 50, {}],
   ['written', 55, { end: 55 }],

@@ -27,6 +27,7 @@ export class LogOffsets {
   #end = 0;
   #next = 0;
   #recoveryPoint = 0;
+  #bufferedEnd = 0;
 
   /** The log start offset: the first offset that can be read. */
   get start(): number {
@@ -56,6 +57,11 @@ export class LogOffsets {
     return this.#recoveryPoint;
   }
 
+  /** True if a process crash could lose written records, because they are only in a write buffer. */
+  get hasUnsyncedBuffers(): boolean {
+    return this.#recoveryPoint < this.#bufferedEnd;
+  }
+
   /** Sets the offsets that startup found in the files and checkpoints. */
   loaded({ start, localStart = start, highWatermark, end, recoveryPoint }: FoundOffsets): void {
     this.#start = start;
@@ -78,6 +84,11 @@ export class LogOffsets {
     this.#check();
   }
 
+  /** Records that the latest write went to a write buffer. */
+  buffered(): void {
+    this.#bufferedEnd = this.#end;
+  }
+
   /** Discards the appends that were accepted but not written. */
   lost(): void {
     this.#next = this.#end;
@@ -85,6 +96,7 @@ export class LogOffsets {
 
   synced(offset: number): void {
     this.#recoveryPoint = Math.max(this.#recoveryPoint, offset);
+    if (offset >= this.#bufferedEnd) this.#bufferedEnd = 0;
     this.#check();
   }
 
@@ -123,6 +135,7 @@ export class LogOffsets {
   truncatedTo(offset: number): void {
     this.#end = offset;
     this.#next = offset;
+    this.#bufferedEnd = Math.min(this.#bufferedEnd, offset);
     this.#highWatermark = Math.min(this.#highWatermark, offset);
     this.#recoveryPoint = Math.min(this.#recoveryPoint, offset);
     this.#check();
@@ -131,6 +144,7 @@ export class LogOffsets {
   /** Resets the offsets for an empty log that starts at `offset`. Records from `start` on are in remote storage. */
   restartedAt(offset: number, start: number = offset): void {
     this.#start = start;
+    this.#bufferedEnd = 0;
     this.#localStart = offset;
     this.#highWatermark = offset;
     this.#end = offset;

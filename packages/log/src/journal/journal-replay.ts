@@ -8,21 +8,26 @@ import { removeSyncedEpoch } from '../shared/small-files.ts';
 import { concurrentSyncs, useSegment } from './journal.ts';
 import { decodeFile, listJournalFiles, overlapBytes, type JournalEntry } from './journal-format.ts';
 
-/** Replays and removes the journal files. The caller must sync the directory. Throws LogOfflineError. */
+/**
+ * Replays and removes the journal files, and returns the paths of the segments that it has synced. The caller must sync
+ * the directory. Throws LogOfflineError.
+ */
 export async function replayJournal(
   disk: Disk,
   logger: Logger,
   directory: string,
   releaseSpace?: (directory: string) => Promise<boolean>,
-): Promise<void> {
+): Promise<ReadonlySet<string>> {
   const files = listJournalFiles(disk, directory);
   const bySegment = new Map<string, JournalEntry[]>();
+  const synced = new Set<string>();
   let hasSkipped = false;
   try {
     for (const file of files) {
-      const { entries, tornBytes, isCorrupt } = decodeFile(file, await disk.readFileAsync(file.path));
+      const { entries, isCorrupt } = decodeFile(file, await disk.readFileAsync(file.path));
       hasSkipped ||= isCorrupt;
-      logger.info({ path: file.path, entries: entries.length, tornBytes }, 'replaying the journal');
+      logger.info({ path: file.path, entries: entries.length }, 'replaying the journal');
+      if (isCorrupt) logger.warn({ path: file.path }, 'the journal is corrupt, so the crash counts as a possible loss');
       for (const entry of entries) {
         if (entry.bytes.length === 0) bySegment.delete(entry.name);
         else getOrCreate(bySegment, entry.name, () => []).push(entry);
@@ -35,6 +40,7 @@ export async function replayJournal(
           logger.warn({ path: segment.path }, 'skipped the journal entries of a replaced or corrupt segment');
         }
         await segment.sync();
+        synced.add(segment.path);
       }),
     );
   } catch (error) {
@@ -52,6 +58,7 @@ export async function replayJournal(
     await disk.syncDirectory(directory);
     await disk.removeAsync(path);
   }
+  return synced;
 }
 
 /** Writes an entry to its segment. Returns false if the entry does not continue the file's content. */

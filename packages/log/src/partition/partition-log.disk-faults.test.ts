@@ -96,6 +96,7 @@ test('a leader epoch sync that fails with EMFILE is retried by the next flush', 
   log.assignEpoch(5, 1);
   await fixture.put(log, ['b']);
   disk.fault = (operation, at) => (operation === 'open' && at === `${path}.tmp` ? 'EMFILE' : undefined);
+  log.roll();
   await expect(fixture.world.run(log.flush())).rejects.toThrow('EMFILE');
   disk.fault = undefined;
   await fixture.world.run(log.flush());
@@ -259,9 +260,9 @@ test('a flush after a crash syncs the files and directories that the previous pr
   };
   await fixture.world.run(log.flush());
   disk.fault = undefined;
-  const files = ['00000000000000000000.log', 'partition.metadata', 'leader-epoch-checkpoint.tmp'];
+  const files = ['00000000000000000000.log', 'partition.metadata'];
   expect(synced).toEqual(expect.arrayContaining(['/data', '/data/t-0', ...files.map((name) => `/data/t-0/${name}`)]));
-  expect((await fixture.crash()).logEndOffset).toBe(2);
+  expect(await fixture.crash()).toMatchObject({ logEndOffset: 2, epochs: [{ epoch: 0, startOffset: 0 }] });
 });
 
 test('retention frees space on a full disk', async () => {

@@ -364,14 +364,15 @@ test('a leader epoch that starts during a write of the epoch file reaches that f
     const { world } = fixture;
     const log = await fill(fixture, fixture.log(), 1);
     fixture.append(log, batch(['a']), { leaderEpoch: 1 });
-    const hasChanged = await world.interleave(
-      step,
-      () => log.flush(),
-      () => log.assignEpoch(2, 2),
-    );
+    await fixture.write();
+    const seal = (): Promise<void> => {
+      log.roll();
+      return log.flush();
+    };
+    const hasChanged = await world.interleave(step, seal, () => log.assignEpoch(2, 2));
     fixture.leaderEpoch = 2;
     await fixture.put(log, ['b']);
-    await world.run(log.flush());
+    await world.run(seal());
     expect(world.disk.readFile(`${log.path}/leader-epoch-checkpoint`).toString()).toContain('2 2');
     return hasChanged;
   }));

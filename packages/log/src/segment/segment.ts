@@ -2,7 +2,7 @@
  * One log segment: the batches in `<base>.log` and their indexes. It tracks the accepted size and the written size
  * separately. A batch is indexed when it is written.
  */
-import { DiskError, type DiskFile, type DiskPriority, type OpenMode } from '@tidelog/base';
+import { DiskError, type DiskPriority, type OpenMode } from '@tidelog/base';
 import { batchHeaderLength, isGapBatch, readBatchHeader } from '@tidelog/protocol';
 import { Chunks } from '@tidelog/base';
 import { BatchScan } from './batch-scan.ts';
@@ -18,6 +18,7 @@ import type { FileHandles } from './file-handles.ts';
 import type { FileQueue, FileStep } from './file-queue.ts';
 import type { IndexCache } from './index-cache.ts';
 import type { IndexEntry } from './index-file.ts';
+import type { SegmentFile } from './segment-file.ts';
 import { SegmentIndexes, type IndexContents, type WrittenBatch } from './segment-indexes.ts';
 import { TransactionIndexFile } from './transaction-index-file.ts';
 
@@ -124,12 +125,12 @@ export class Segment {
   }
 
   /** Returns the .log file if it is open. The handle is valid only during the current event loop iteration. */
-  cachedFile(mode: OpenMode): DiskFile | undefined {
+  cachedFile(mode: OpenMode): SegmentFile | undefined {
     return this.#handles.cached(this.#path, mode);
   }
 
   /** Runs an operation on the .log file, after opening it if necessary. */
-  use<T>(mode: OpenMode, operation: (file: DiskFile) => Promise<T>): Promise<T> {
+  use<T>(mode: OpenMode, operation: (file: SegmentFile) => Promise<T>): Promise<T> {
     return this.#files.use(this.#path, mode, operation);
   }
 

@@ -382,6 +382,7 @@ test('a file that is rewritten at any step of a move arrives with its new conten
     const { world, store } = fixture;
     const log = fixture.log();
     await fixture.put(log, ['a', 'b']);
+    log.roll();
     await world.run(log.flush());
     log.updateHighWatermark(2);
     store.moves.start();

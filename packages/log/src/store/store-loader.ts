@@ -143,8 +143,9 @@ export async function loadOne(load: LoadDirectory, log: TopicPartition): Promise
   const cleanPoint = facts.cleanPoints.get(name);
   if (cleanPoint !== undefined) state.maintenance.onLoaded(Math.min(cleanPoint, state.offsets.end));
   // Sync partition.metadata again. The previous process may not have synced it, and a log that loses its topic ID is
-  // treated as stray.
-  return { log: new PartitionLog(state, { ...unsaved, isMetadataUnsynced: metadata !== undefined }), state };
+  // treated as stray. A clean shutdown has synced it with the log's records, if there are any.
+  const isMetadataUnsynced = metadata !== undefined && (unsaved.isRecovered || state.sizeInBytes === 0);
+  return { log: new PartitionLog(state, { ...unsaved, isMetadataUnsynced }), state };
 }
 
 /** Opens a closed log again, as after an unclean shutdown. Throws DiskError, also if `removed` interrupts it. */

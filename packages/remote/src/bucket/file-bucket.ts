@@ -46,7 +46,7 @@ export class FileBucket implements Bucket {
     this.#disk = world.disk;
     this.#root = normalize(root);
     this.#pageSize = pageSize;
-    this.#queue = world.disk.isolate?.(this.#root, () => undefined);
+    this.#queue = world.disk.isolate?.(this.#root);
   }
 
   /**

@@ -11,7 +11,8 @@ export function isolateDisks(disk: Disk, metrics: Metrics, config: NodeConfig): 
   const latencyHelp = 'Duration of asynchronous disk operations in milliseconds, excluding their wait for a thread.';
   for (const directory of new Set([...config.logDirs, config.metadataLogDir, metadataDirOf(config)])) {
     const latency = metrics.histogram({ name: 'tidelog_disk_operation_ms', help: latencyHelp, labels }, { directory });
-    const isolated = disk.isolate?.(directory, (ms) => latency.observe(ms));
+    const sharesSyncs = config.logDirs.includes(directory);
+    const isolated = disk.isolate?.(directory, { onCompleted: (ms) => latency.observe(ms), sharesSyncs });
     if (isolated !== undefined) disks.set(directory, isolated);
   }
   const expose = (name: string, help: string, read: (one: IsolatedDisk) => number): void =>

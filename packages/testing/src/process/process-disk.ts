@@ -38,7 +38,9 @@ export class ProcessDisk implements Disk {
   }
 
   open(path: string, mode: OpenMode): DiskFile {
-    const file = new ProcessFile(this.#process, this.#alive(path).open(path, mode), () => this.#files.delete(file));
+    // A durable write would sync, which these processes skip.
+    const opened = this.#alive(path).open(path, mode === 'durable' ? 'write' : mode);
+    const file = new ProcessFile(this.#process, opened, () => this.#files.delete(file));
     this.#files.add(file);
     return file;
   }
@@ -193,6 +195,14 @@ class ProcessFile implements DiskFile {
 
   readAsync(position: number, length: number, into?: Buffer): Promise<Buffer> {
     return this.#async((file) => file.readAsync(position, length, into));
+  }
+
+  reserve(position: number, length: number): boolean {
+    return this.#alive().reserve?.(position, length) ?? false;
+  }
+
+  unreserve(): Promise<void> {
+    return this.#async(async (file) => file.unreserve?.());
   }
 
   truncate(size: number): void {

@@ -73,7 +73,7 @@ export class Volume {
   readonly #host: VolumeHost;
   readonly #unsynced = new Map<string, Buffer | undefined>();
   /** True while an asynchronous operation takes effect. */
-  #isCompleting = false;
+  #isInBackground = false;
   /** The size of a filled disk, and the bytes that other programs use on it. */
   #filled: { readonly totalBytes: number; readonly foreignBytes: number } | undefined;
   disk: MemoryDisk;
@@ -198,6 +198,7 @@ export class Volume {
   #newDisk(): MemoryDisk {
     const disk = new MemoryDisk({
       defer: (completion) => this.#defer(completion),
+      inBackground: (operation) => this.#inBackground(operation),
       wall: () => this.#host.wall(),
       syncsPerDirectory: this.#host.syncsPerDirectory ?? false,
     });
@@ -225,16 +226,24 @@ export class Volume {
   #defer(completion: () => void): void {
     const complete = (): void => {
       if (this.faults.deviceMs === Infinity) return this.#host.defer(hungRetryMs, complete);
-      this.#isCompleting = true;
-      completion();
-      this.#isCompleting = false;
+      this.#inBackground(completion);
     };
     const { delayMs, deviceMs } = this.faults;
     this.#host.defer(this.#latency() + delayMs + (deviceMs === Infinity ? 0 : deviceMs), complete);
   }
 
+  #inBackground(operation: () => void): void {
+    const wasInBackground = this.#isInBackground;
+    this.#isInBackground = true;
+    try {
+      operation();
+    } finally {
+      this.#isInBackground = wasInBackground;
+    }
+  }
+
   #blocksProcess(operation: DiskOperation): boolean {
-    if (this.faults.deviceMs === 0 || this.#isCompleting) return false;
+    if (this.faults.deviceMs === 0 || this.#isInBackground) return false;
     return operation === 'write' ? this.faults.blocksWrites : operation !== 'read' && operation !== 'open';
   }
 

@@ -142,9 +142,10 @@ async function rebuildIndexes(state: LogState, segment: Segment, producers: Prod
 
 /**
  * Loads the leader epochs from their checkpoint if it agrees with the batches of the segments, and otherwise from those
- * batches. The checkpoint is preferred because compaction may have removed the first batches of an epoch.
+ * batches. The checkpoint is preferred because compaction may have removed the first batches of an epoch. After
+ * a crash, it can lack the new epochs of the segments from the index `unsyncedFrom` on.
  */
-export function restoreEpochs(state: LogState, segments: readonly Segment[]): void {
+export function restoreEpochs(state: LogState, segments: readonly Segment[], unsyncedFrom = Infinity): void {
   const { epochs, epochFile, context, prefetched } = state;
   const disk = prefetched ?? context.world.disk;
   const ranges = segments.flatMap(({ indexes }) => indexes.epochs);
@@ -152,8 +153,15 @@ export function restoreEpochs(state: LogState, segments: readonly Segment[]): vo
   const entries = exists ? decodeEpochs(disk.readFile(epochFile.path).toString()) : [];
   const checkpointed = new LeaderEpochs();
   checkpointed.assignAll(entries ?? []);
+  const newRanges = segments
+    .slice(unsyncedFrom)
+    .flatMap(({ indexes }) => indexes.epochs)
+    .filter(({ epoch }) => epoch > checkpointed.latest);
+  for (const { epoch, firstOffset } of newRanges)
+    if (epoch > checkpointed.latest) checkpointed.assign(epoch, firstOffset);
   if (entries !== undefined && checkpointed.agreesWith(ranges, state.offsets.localStart)) {
     epochs.assignAll(checkpointed.entries);
+    if (newRanges.some(({ firstOffset }) => firstOffset < state.segments.active.baseOffset)) epochFile.onChange();
     return;
   }
   const contentProblem = entries === undefined ? 'is corrupt' : 'does not match the batches';

@@ -146,7 +146,7 @@ async function recover(state: LogState, { recoverFrom, snapshots, lostOffsets }:
   await restoreIndexes(state, segments.all.slice(0, index), hasJustRolled ? segments.all[index - 1] : undefined);
   const durableEnd = Math.min(recoverFrom, segments.all[index + 1]?.baseOffset ?? Infinity);
   restoreCheckpointedPrefix(state, segments.floor(recoverFrom), durableEnd);
-  restoreEpochs(state, segments.all.slice(0, index + 1));
+  restoreEpochs(state, segments.all.slice(0, index + 1), hasJustRolled ? index - 1 : index);
   const recovery = new LogRecovery(state, recoverFrom, snapshots, lostOffsets);
   const end = await recovery.run({ hasJustRolled });
   return { kind: 'recovered', end, segments: rangesOf(state), unsavedSnapshots: recovery.unsavedSnapshots };

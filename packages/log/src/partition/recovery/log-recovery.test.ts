@@ -57,9 +57,11 @@ test('a log that ends below its recovery point is corrupt, even if its last batc
   const sizes: number[] = [];
   for (let i = 0; i < 10; i++) {
     await fixture.put(log, [`v${i}`]);
-    sizes.push(fixture.world.disk.stat(path)?.size ?? 0);
+    sizes.push(log.sizeInBytes);
   }
   await fixture.world.run(log.flush());
+  // The journal would repair the damage.
+  await fixture.world.run(fixture.store.checkpointSegments());
   await fixture.world.run(fixture.store.checkpoint());
   const file = fixture.world.disk.open(path, 'write');
   file.truncate(sizes[7] ?? 0);

@@ -101,7 +101,9 @@ export class LogRecovery {
     const durableEpochs = state.segments.all.slice(0, first + 1).flatMap(({ indexes }) => indexes.epochs);
     this.#epoch = durableEpochs.reduce((highest, { epoch }) => Math.max(highest, epoch), -1);
     await this.#readFrom(first);
-    state.epochFile.onChange();
+    if (this.#checkpointedEpochs.every((entry, index) => isSameEpoch(entry, state.epochs.entries[index])))
+      state.epochFile.onNewEpoch();
+    else state.epochFile.onChange();
     if (this.#unconfirmed !== undefined) {
       const { path, position, from } = this.#unconfirmed;
       const error = corruptionAt(path, position, `the last batch follows an unconfirmed gap at offset ${from}`);
@@ -289,4 +291,8 @@ export class LogRecovery {
     segment.truncateFile(position);
     segment.spillIndexes();
   }
+}
+
+function isSameEpoch({ epoch, startOffset }: EpochStart, other: EpochStart | undefined): boolean {
+  return epoch === other?.epoch && startOffset === other.startOffset;
 }

@@ -364,7 +364,7 @@ export class LogAppender {
       batches,
       ended: ended ?? noneEnded,
     });
-    if (epochsChanged) state.epochFile.onChange();
+    if (epochsChanged) state.epochFile.onNewEpoch();
   }
 }
 
