@@ -1,8 +1,9 @@
-/** Disk faults: slow and full disks, read and sync errors, bit flips, and replacement by an empty disk. */
+/** Disk faults: slow and full disks, read and sync errors, corruption, and replacement by an empty disk. */
 import type { SimCluster } from '../cluster/sim-cluster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
+import { blankJournalSector } from '../world/journal-files.ts';
 import type { Volume } from '../world/sim-disk.ts';
-import { duration, healthyNode, pick, type Fault, type FaultContext } from './fault.ts';
+import { duration, healthyNode, pick, restartLater, type Fault, type FaultContext } from './fault.ts';
 
 const slowDisk: Fault = {
   name: 'slow disk',
@@ -151,6 +152,23 @@ const bitFlip: Fault = {
   },
 };
 
+/** A crashed broker finds a hole in its journal, which had the only copy of its newest records. No operator acts. */
+const damagedJournal: Fault = {
+  name: 'damaged journal',
+  inject(context) {
+    const { cluster, random, note, budget } = context;
+    const node = healthyNode(context);
+    const volume = someDataVolume(context, node);
+    if (node === undefined || volume === undefined || node.activeDiskFaults > 0) return false;
+    if (!cluster.settings.flushBeforeAck || !budget.mayLose(node)) return false;
+    node.kill();
+    const isDamaged = blankJournalSector(volume, (count) => random.below(count));
+    note(`node ${node.id} crashes${isDamaged ? `, and a sector of the journal in ${volume.mountPoint} is lost` : ''}`);
+    restartLater(context, node, 5000);
+    return true;
+  },
+};
+
 /** Acts as the operator: stops the broker, deletes the corrupt replica and restarts the broker. */
 export function repairCorruption(cluster: SimCluster): void {
   const { corruption } = cluster;
@@ -169,4 +187,12 @@ export function repairCorruption(cluster: SimCluster): void {
   node.start();
 }
 
-export const diskFaults: readonly Fault[] = [slowDisk, syncError, readError, diskFull, replacedDisk, bitFlip];
+export const diskFaults: readonly Fault[] = [
+  slowDisk,
+  syncError,
+  readError,
+  diskFull,
+  replacedDisk,
+  bitFlip,
+  damagedJournal,
+];

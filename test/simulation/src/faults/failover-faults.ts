@@ -69,8 +69,8 @@ export const powerLossAfterTruncation: Fault = stagedFault('power loss after tru
   const common = endOf(follower);
   yield* depose(stage);
   yield () => endOf(follower) > common;
-  // The new epoch reaches its file with a sync.
-  replicaOf(follower)?.log?.sync();
+  // The new epoch reaches its file when its segment is sealed.
+  replicaOf(follower)?.log?.roll();
   yield* elect(stage, stage.leader);
   yield 1000;
   yield* truncate(stage, follower);

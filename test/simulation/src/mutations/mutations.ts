@@ -10,6 +10,7 @@ import { groupMutations } from '../groups/group-mutations.ts';
 import { healingMutations } from '../liveness/healing-mutations.ts';
 import { restartMutations } from '../liveness/restart-mutations.ts';
 import { idleProducerMutations } from './idle-producer-mutations.ts';
+import { journalMutations } from './journal-mutations.ts';
 import { machineMutations } from './machine-mutations.ts';
 import { faultsNamed, onceSeen, redefine, replaceGetter, type Mutation } from './mutating.ts';
 import { powerMutations } from './power-mutations.ts';
@@ -176,6 +177,7 @@ export const mutations: readonly Mutation[] = [
   ...machineMutations,
   ...failoverMutations,
   ...powerMutations,
+  ...journalMutations,
   ...restartMutations,
   ...retentionMutations,
   ...producerLimitMutations,

@@ -23,6 +23,7 @@ import type { ObservedCluster } from './partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { quorumLeader } from '../cluster/voters.ts';
 import { Violation } from '../violation.ts';
+import { readWithJournal } from '../world/journal-files.ts';
 
 interface Replication {
   readonly topic: string;
@@ -260,14 +261,14 @@ export class ReplicationWatch {
   }
 }
 
-/** Returns the end offset of the last batch in a node's segment files, or 0 if there is none. */
+/** Returns the end offset of the last batch in a node's segments and journals, or 0 if there is none. */
 function storedEndOf({ dataVolumes }: SimNode, { topic, partition }: Replication): number {
   const ends = dataVolumes.flatMap((volume) => {
     const { disk, mountPoint } = volume;
     const directory = `${mountPoint}/${topic}-${partition}`;
     if (disk.stat(directory) === undefined) return [];
     const segments = disk.list(directory).filter((name) => name.endsWith('.log'));
-    const read = (name: string): Buffer => volume.withoutFaults(() => disk.readFile(`${directory}/${name}`));
+    const read = (name: string): Buffer => readWithJournal(volume, `${topic}-${partition}/${name}`);
     return segments.map((name) => headersOf(read(name)).at(-1)?.nextOffset ?? 0);
   });
   return Math.max(0, ...ends);

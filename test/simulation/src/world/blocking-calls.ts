@@ -1,11 +1,16 @@
 /** Detects disk calls that could block the event loop. */
 import type { Disk, DiskFile } from '@tidelog/base';
 
-/** Besides the `Async` forms. `write` appends to the page cache, and the others return a promise or need no device. */
+/**
+ * Besides the `Async` forms. `write` and `reserve` make up an append to the page cache, and the others return a promise
+ * or need no device.
+ */
 const nonBlocking: ReadonlySet<string> = new Set<keyof Disk | keyof DiskFile>([
   'sync',
   'syncDirectory',
   'write',
+  'reserve',
+  'unreserve',
   'readCached',
   'size',
   'close',
