@@ -4,6 +4,7 @@
  * `--entity-type users --entity-name alice`.
  */
 import { parseArgs } from 'node:util';
+import { shellArgument } from '@tidelog/base/shell-word';
 import { keyValues } from './support/common-options.ts';
 
 const text = { type: 'string' } as const;
@@ -88,8 +89,10 @@ function passwordArguments([option, user, ...others]: readonly string[], { added
   if (option !== '--user' || user === undefined || others.length > 0) {
     throw new Error('kafka-configs: SCRAM credentials require exactly one --user and no other entity');
   }
-  if (deleted.length > 0)
-    throw new Error(`kafka-configs: to delete SCRAM credentials, run "tidelog security users delete ${user}"`);
+  if (deleted.length > 0) {
+    const command = `tidelog security users delete ${shellArgument(user, '--')}`;
+    throw new Error(`kafka-configs: to delete SCRAM credentials, run "${command}"`);
+  }
   const credentials = keyValues(added, '--add-config').map(({ name, value }) => {
     const [, iterations = '4096', password] = /^(?:iterations=(\d+),)?password=(.*)$/s.exec(value) ?? [];
     if (!name.startsWith('SCRAM-') || password === undefined) {

@@ -8,3 +8,9 @@ test('the console logger prints circular objects and bigints on one line', () =>
   consoleLogger.warn({ error, id: 1n }, 'failed');
   expect(warn).toHaveBeenCalledWith('@tidelog/client: failed (error: <ref *1> { self: [Circular *1] }, id: 1n)');
 });
+
+test("the console logger escapes a record's control characters", () => {
+  using warn = vi.spyOn(console, 'warn').mockReturnValue();
+  consoleLogger.warn({ error: new Error('\u001b[2J\nforged'), key: '\u009b' }, '\u202e');
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/^[ -~]*\\u202e.*\\u001b\[2J[ -~]*"\\u009b"\)$/));
+});

@@ -3,12 +3,12 @@
  * application already receives them as rejected promises.
  */
 import { inspect } from 'node:util';
-import { silentLogger, type LogFields, type Logger } from '@tidelog/base';
+import { escapeForTerminals, silentLogger, type LogFields, type Logger } from '@tidelog/base';
 import { errorText } from './queue/core/error-text.ts';
 
 export const consoleLogger: Logger = {
   ...silentLogger,
-  warn: (fields, message) => console.warn(lineOf(fields, message)),
+  warn: (fields, message) => console.warn(escapeForTerminals(lineOf(fields, message))),
 };
 
 function lineOf(fields: LogFields, message: string): string {

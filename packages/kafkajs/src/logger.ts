@@ -1,5 +1,6 @@
 /** kafkajs-compatible logging. The KAFKAJS_LOG_LEVEL environment variable overrides the `logLevel` option. */
 import { AsyncResource } from 'node:async_hooks';
+import { escapeForTerminals } from '@tidelog/base/terminal-escapes';
 import type { KafkaOptions } from '@tidelog/client';
 import { logLevel } from './enums.ts';
 
@@ -51,7 +52,7 @@ export const consoleLogCreator: logCreator =
   () =>
   ({ namespace, level, label, log }) => {
     const message = namespace ? `[${namespace}] ${log.message}` : log.message;
-    const line = JSON.stringify({ level: label, ...log, message });
+    const line = escapeForTerminals(JSON.stringify({ level: label, ...log, message }));
     if (level === logLevel.ERROR) console.error(line);
     else if (level === logLevel.WARN) console.warn(line);
     else if (level === logLevel.INFO) console.info(line);

@@ -166,8 +166,8 @@ function alreadyRunning({ bootstrap }: FoundCluster, port: number, data: string)
 }
 
 function layoutMismatch({ requested, found }: Layout & { kind: 'mismatch' }, data: string): string[] {
-  const existingOptions = data === resolve('data') ? '' : `--data ${displayPath(data)}`;
-  const newOptions = `--brokers ${requested} --data ${displayPath(data)}-${requested}`;
+  const existingOptions = data === resolve('data') ? '' : `--data ${shellWord(displayPath(data))}`;
+  const newOptions = `--brokers ${requested} --data ${shellWord(`${displayPath(data)}-${requested}`)}`;
   return [
     `${displayPath(data)} contains a cluster of ${counted(found, 'broker')}, but --brokers is ${requested}.`,
     `  To start the existing cluster: ${invocation('dev', existingOptions)}`,

@@ -1,4 +1,5 @@
 /** `tidelog transactions`: inspects and aborts transactions, like kafka-transactions. */
+import { shellArgument } from '@tidelog/base/shell-word';
 import { routeTo, throwIfError, type Kafka } from '@tidelog/client';
 import { hangingAmong, type PartitionProducer } from '@tidelog/operations';
 import { ErrorCode, WriteTxnMarkers } from '@tidelog/protocol';
@@ -186,7 +187,8 @@ async function end(kafka: Kafka, outcome: 'abort' | 'commit', topic: string, fla
   const known = await transactionsOf(kafka, [producerId]);
   if (hangingAmong([found], known).length === 0) {
     const [id = ''] = Object.keys(known);
-    const todo = `to abort it in all partitions, run "tidelog transactions force-terminate ${id}"`;
+    const command = `tidelog transactions force-terminate ${shellArgument(id, '--transactional-id')}`;
+    const todo = `to abort it in all partitions, run "${command}"`;
     throw new Error(`the transaction is not hanging, because its coordinator still tracks it; ${todo}`);
   }
   await (outcome === 'commit' ? commit(kafka, found) : kafka.admin.abortTransaction(found));

@@ -2,6 +2,7 @@
  * Authorizes admin API requests. The console sends Kafka requests with the broker's own credentials, which would bypass
  * the user's ACLs. It therefore first checks the user's permissions with the authorizer that applies to Kafka clients.
  */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { Visibility } from '@tidelog/operations';
 import {
   clusterResource,
@@ -12,7 +13,6 @@ import {
 } from '@tidelog/security';
 import type { ClusterEvent } from '../api/events.ts';
 import type { Problem } from '../api/problem.ts';
-import { shellWord } from '../core/shell-word.ts';
 
 export interface AdminIdentity {
   readonly authorizer: Authorizer;

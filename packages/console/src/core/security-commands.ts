@@ -1,6 +1,6 @@
 /** Builds the `tidelog` commands that are equivalent to changes on the Security page. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { AclView, QuotaView } from '../api/security.ts';
-import { shellWord } from './shell-word.ts';
 
 const resourceOptions = {
   TOPIC: '--topic',

@@ -1,4 +1,5 @@
 /** Decides which settings a target topic has during the copy, and which it gets at the cutover. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { ResourceConfig } from '@tidelog/client';
 import { groupPrefix } from './names.ts';
 import type { Problem } from './problems.ts';
@@ -203,7 +204,7 @@ export function describeValue(value: string | null | undefined): string {
 
 /** A group ID can contain any character, so it may need quotes for the shell and brackets for `--add-config`. */
 function configArgument(key: string, value: string): string {
-  return /^[\w.,-]*$/.test(value) ? `${key}=${value}` : `'${key}=[${value.replaceAll("'", "'\\''")}]'`;
+  return shellWord(/^[\w.,-]*$/.test(value) ? `${key}=${value}` : `${key}=[${value}]`);
 }
 
 function raise(settings: SettingValues, key: string, minimum: number): void {

@@ -1,4 +1,5 @@
 /** Waits for a condition of the cluster. A timeout explains what the brokers saw. */
+import { escapeLine } from '@tidelog/base/terminal-escapes';
 import { NodeTimers } from '@tidelog/base';
 import type { ClusterRuntime } from '../cluster-runtime.ts';
 import type { TestNode } from '../test-node.ts';
@@ -130,5 +131,5 @@ async function explain(runtime: ClusterRuntime, wait: Wait<unknown>): Promise<st
 
 /** Formats a heading with indented lines. Returns nothing if there are no lines. */
 export function section(heading: string, lines: readonly string[]): string[] {
-  return lines.length === 0 ? [] : [`${heading}:`, ...lines.map((line) => `  ${line}`)];
+  return lines.length === 0 ? [] : [`${heading}:`, ...lines.map((line) => `  ${escapeLine(line)}`)];
 }

@@ -5,6 +5,7 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { shellWord } from '@tidelog/base/shell-word';
 import { readTextFile } from '@tidelog/base/text-file';
 import type { Command } from 'commander';
 import { collect } from '../../support/common-options.ts';
@@ -71,8 +72,8 @@ async function createCertificates(to: string, { host, user, days: validity }: De
   printLines([
     `Wrote certificates and settings for a node and for client ${user} to ${to}. To try them, run:`,
     '',
-    `  tidelog server ${to}/server.properties`,
-    `  tidelog produce hello "hello, world" --command-config ${to}/${user}.properties`,
+    `  tidelog server ${shellWord(`${to}/server.properties`)}`,
+    `  tidelog produce hello "hello, world" --command-config ${shellWord(`${to}/${user}.properties`)}`,
     '',
     `For local development only: the CA key ${to}/ca.key can issue a certificate for any user.`,
   ]);

@@ -1,9 +1,9 @@
 /** Lists configuration keys with their documentation, overrides first. Each key can be edited inline. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { ConfigChanges, ConfigPreview, ConfigView } from '@tidelog/operations/views';
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { settingText, typedSetting } from '../../core/setting-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
 import { useResource } from '../data/use-resource.ts';

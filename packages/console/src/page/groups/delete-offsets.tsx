@@ -1,7 +1,7 @@
 /** The dialog that deletes a group's offsets for one topic or partition. */
+import { shellArgument } from '@tidelog/base/shell-word';
 import type { GroupView, OffsetDeletion } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { shellWord } from '../../core/shell-word.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
 import { pathOf } from '../data/api-client.ts';
 
@@ -15,7 +15,8 @@ export function DeleteOffsets({ group: { groupId, type, topics } }: { group: Gro
     const partition = field('partition');
     if (topic === '') return undefined;
     const body: OffsetDeletion = { topic, ...(partition !== '' && { partition: Number(partition) }) };
-    const command = `tidelog groups delete-offsets ${shellWord(groupId)} ${topicOptionOf(topic, partition)}`;
+    const group = shellArgument(groupId, '--group');
+    const command = `tidelog groups delete-offsets ${group} ${topicOptionOf(topic, partition)}`;
     return { method: 'POST', path: pathOf('groups', groupId, 'offsets', 'delete'), body, command };
   };
   const isShare = type === 'share';

@@ -1,10 +1,10 @@
 /** The page of one consumer group or share group: its lag per partition, its members and the offset reset form. */
+import { shellArgument, shellWord } from '@tidelog/base/shell-word';
 import type { GroupHistory, GroupMemberView, GroupView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { countOf, countText, durationText } from '../../core/format.ts';
 import { termsOf } from '../../core/group-terms.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { goTo, linkTo } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { ConfirmByName } from '../components/confirm-by-name.tsx';
@@ -61,7 +61,7 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
               <ConfirmByName
                 label="Delete group"
                 name={groupId}
-                command={`tidelog groups delete ${shellWord(groupId)}`}
+                command={`tidelog groups delete ${shellArgument(groupId, '--group')}`}
                 action={remove}
               >
                 {terms.deletion}

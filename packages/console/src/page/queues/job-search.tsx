@@ -1,8 +1,8 @@
 /** Searches the jobs of a queue, and retries the dead jobs that a search finds. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import type { JobPage, JobQuery } from '../../api/queues.ts';
 import { lineOf } from '../../core/payload-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { BulkForm, type BulkItem } from '../components/bulk-form.tsx';
 import { Command } from '../components/command.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';

@@ -1,4 +1,5 @@
 /** The jobs of a queue in one state or with one ID, and the buttons that change them. */
+import { shellWord } from '@tidelog/base/shell-word';
 import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import { errorLine } from '@tidelog/operations/dead-letters';
 import type { QueueStatus } from '@tidelog/operations/views';
@@ -8,7 +9,6 @@ import type { JobView } from '../../api/queues.ts';
 import { agoText, countOf, countText, durationText } from '../../core/format.ts';
 import { lineOf } from '../../core/payload-text.ts';
 import { retentionText } from '../../core/queue-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';

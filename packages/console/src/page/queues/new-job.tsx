@@ -1,9 +1,9 @@
 /** The forms that add a job or a schedule to a queue. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import type { JobView } from '../../api/queues.ts';
 import type { Payload } from '../../api/records.ts';
 import { isTruncated } from '../../core/payload-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { ActionDialog, ActionForm, type Change, type Fields } from '../components/action-dialog.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { useJob } from './job-search.tsx';

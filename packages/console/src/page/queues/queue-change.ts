@@ -1,4 +1,4 @@
-import { shellWord } from '../../core/shell-word.ts';
+import { shellWord } from '@tidelog/base/shell-word';
 import type { Change } from '../components/action-dialog.tsx';
 import { pathOf } from '../data/api-client.ts';
 

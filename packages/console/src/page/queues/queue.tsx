@@ -1,10 +1,10 @@
 /** The page of one job queue: its counts, throughput, limits, jobs and schedules. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { QueueHistory, QueueStatus, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { SchedulePage } from '../../api/queues.ts';
 import { countText, durationText } from '../../core/format.ts';
 import { oldestDueText, queueState } from '../../core/queue-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { goTo, linkTo, type Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
 import { Command } from '../components/command.tsx';

@@ -1,6 +1,6 @@
 /** Reads the record filters from the URL, and converts them to API queries and to a `tidelog consume` command. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { LiveQuery } from '../../api/records.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import type { SearchQuery } from '../data/use-record-search.ts';
 
 export const starts = {

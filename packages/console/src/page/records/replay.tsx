@@ -1,4 +1,5 @@
 /** The dialog that copies records, such as dead letters, to another topic. */
+import { shellWord } from '@tidelog/base/shell-word';
 import {
   compactionWarning,
   deadLetterOf,
@@ -107,7 +108,9 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
           </p>
         )}
       </BulkForm>
-      {options !== undefined && <Command text={`tidelog topics replay ${topic} --to ${target || 'TOPIC'}${options}`} />}
+      {options !== undefined && (
+        <Command text={`tidelog topics replay ${topic} --to ${shellWord(target || 'TOPIC')}${options}`} />
+      )}
     </div>
   );
 }

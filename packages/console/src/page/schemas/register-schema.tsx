@@ -1,9 +1,9 @@
 /** The form that registers a version of a subject. It offers to register only a schema that has passed the check. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Compatibility, NewSchema, RegisteredVersion, SubjectView } from '../../api/schemas.ts';
 import { schemaText } from '../../core/schema-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { goTo } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';

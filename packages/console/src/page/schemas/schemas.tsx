@@ -1,4 +1,5 @@
 /** The schemas page and the schemas tab of a topic, which list subjects. */
+import { shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import type { SubjectPage } from '../../api/schemas.ts';
 import { countText } from '../../core/format.ts';
@@ -56,7 +57,10 @@ function Subjects({ query }: { query: { search?: string; topic?: string; id?: st
         if (subjects.length === 0) {
           const title = "No schemas yet. A producer's serializer registers its schema, or you can run:";
           return (
-            <Empty title={title} command={`tidelog schemas register ${query.topic ?? 'orders'}-value schema.avsc`} />
+            <Empty
+              title={title}
+              command={`tidelog schemas register ${shellWord(`${query.topic ?? 'orders'}-value`)} schema.avsc`}
+            />
           );
         }
         return (

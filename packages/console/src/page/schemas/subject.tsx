@@ -1,10 +1,10 @@
 /** The page of one subject: the text of a version, or its difference from another version. */
+import { shellWord } from '@tidelog/base/shell-word';
 import { structuredPatch } from 'diff';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { SubjectView } from '../../api/schemas.ts';
 import { schemaText } from '../../core/schema-text.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';

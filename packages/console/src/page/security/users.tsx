@@ -1,9 +1,9 @@
 /** The users tab, which manages SCRAM credentials. */
+import { shellArgument, shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import type { UserView } from '../../api/security.ts';
 import { countOf } from '../../core/format.ts';
 import { scramMechanisms } from '../../core/security-names.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { linkTo, type Route } from '../app/route.ts';
 import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
@@ -75,7 +75,7 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
                   change={() => ({
                     path: pathOf('users', user),
                     method: 'DELETE',
-                    command: `tidelog security users delete ${shellWord(user)}`,
+                    command: `tidelog security users delete ${shellArgument(user, '--')}`,
                   })}
                 >
                   <p>The user can no longer authenticate with SCRAM. Its open connections and its ACLs remain.</p>

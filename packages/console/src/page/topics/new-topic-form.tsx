@@ -1,3 +1,4 @@
+import { shellArgument } from '@tidelog/base/shell-word';
 import type { NewTopic, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
@@ -74,7 +75,7 @@ export function NewTopicForm(): JSX.Element {
         </button>
       </div>
       {create.problem !== undefined && <ProblemNote problem={create.problem} />}
-      <Command text={`tidelog topics create ${name || 'NAME'}${options.join('')}`} />
+      <Command text={`tidelog topics create ${shellArgument(name.trim() || 'NAME', '--topic')}${options.join('')}`} />
     </form>
   );
 }

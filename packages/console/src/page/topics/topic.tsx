@@ -1,4 +1,5 @@
 /** The page of one topic, with tabs for its records, partitions, consumer groups, schemas, access and configuration. */
+import { shellArgument } from '@tidelog/base/shell-word';
 import type { ConfigView, GroupSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { compactedTopicText, isOnlyCompacted } from '../../core/cleanup-policy.ts';
@@ -103,7 +104,12 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
         {!isInternal && (
           <div class="fields">
             <EmptyTopic name={name} />
-            <ConfirmByName label="Delete topic" name={name} command={`tidelog topics delete ${name}`} action={remove}>
+            <ConfirmByName
+              label="Delete topic"
+              name={name}
+              command={`tidelog topics delete ${shellArgument(name, '--topic')}`}
+              action={remove}
+            >
               This permanently deletes the topic and all its records on all brokers.
             </ConfirmByName>
           </div>

@@ -1,8 +1,8 @@
 /** The transactions page. It shows which open transactions block the last stable offset, oldest first. */
+import { shellArgument } from '@tidelog/base/shell-word';
 import type { OpenTransaction, TransactionsView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { countOf, countText, durationText } from '../../core/format.ts';
-import { shellWord } from '../../core/shell-word.ts';
 import { linkTo } from '../app/route.ts';
 import { ActionDialog } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
@@ -160,7 +160,7 @@ function Abort({ transaction }: { transaction: OpenTransaction }): JSX.Element |
   if (id !== undefined) {
     if (state !== 'Ongoing') return null;
     const path = pathOf('transactions', id, 'terminate');
-    const command = `tidelog transactions force-terminate ${shellWord(id)}`;
+    const command = `tidelog transactions force-terminate ${shellArgument(id, '--transactional-id')}`;
     return (
       <ActionDialog {...button} title={`Abort transaction ${id}`} change={() => ({ path, method: 'POST', command })}>
         <p>

@@ -1,4 +1,5 @@
 /** Diagnoses controllers that are running but do not count toward the quorum's majority. */
+import { shellWord } from '@tidelog/base/shell-word';
 import { addressText, counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
@@ -30,7 +31,7 @@ export function voterFindings(examination: Examination, ofNodes: readonly Findin
 function replacementAdvice({ id, address }: Peer, { directoryId, newDirectoryId, listener }: LaggingVoter): string {
   const voter = `--controller-id ${id} --controller-directory-id`;
   const remove = `tidelog cluster quorum remove-controller ${voter}=${directoryId}`;
-  const endpoint = `${listener}://${addressText(address)}`;
+  const endpoint = shellWord(`${listener}://${addressText(address)}`);
   const add = `tidelog cluster quorum add-controller ${voter}=${newDirectoryId} --endpoint ${endpoint}`;
   return `Run "${remove}", and then "${add}".`;
 }
