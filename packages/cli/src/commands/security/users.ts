@@ -1,6 +1,9 @@
 /** `tidelog security users`: manages SCRAM credentials, like `kafka-configs --entity-type users`. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { escapeForTerminals } from '@tidelog/base';
+import { decodeText } from '@tidelog/base/text-file';
 import type { NewScramCredential } from '@tidelog/client';
 import { InvalidArgumentError, type Command } from 'commander';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
@@ -67,15 +70,15 @@ async function set(user: string, options: SetFlags): Promise<void> {
 
 /** Reads one line from standard input, without echoing it on a terminal. */
 async function promptForPassword(user: string): Promise<string> {
-  const isTerminal = process.stdin.isTTY;
-  if (isTerminal) process.stderr.write(`Password for ${user}: `);
+  if (!process.stdin.isTTY) return decodeText(await buffer(process.stdin), 'standard input').split(/[\r\n]/)[0] ?? '';
+  process.stderr.write(`Password for ${escapeForTerminals(user)}: `);
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
-  const lines = createInterface({ input: process.stdin, output: nowhere, terminal: isTerminal });
+  const lines = createInterface({ input: process.stdin, output: nowhere, terminal: true });
   try {
     for await (const line of lines) return line;
     return '';
   } finally {
     lines.close();
-    if (isTerminal) process.stderr.write('\n');
+    process.stderr.write('\n');
   }
 }
