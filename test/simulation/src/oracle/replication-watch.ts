@@ -23,7 +23,7 @@ import type { ObservedCluster } from './partition-views.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import { quorumLeader } from '../cluster/voters.ts';
 import { Violation } from '../violation.ts';
-import { readWithJournal } from '../world/journal-files.ts';
+import { segmentReaderOf } from '../world/journal-files.ts';
 
 interface Replication {
   readonly topic: string;
@@ -268,8 +268,8 @@ function storedEndOf({ dataVolumes }: SimNode, { topic, partition }: Replication
     const directory = `${mountPoint}/${topic}-${partition}`;
     if (disk.stat(directory) === undefined) return [];
     const segments = disk.list(directory).filter((name) => name.endsWith('.log'));
-    const read = (name: string): Buffer => readWithJournal(volume, `${topic}-${partition}/${name}`);
-    return segments.map((name) => headersOf(read(name)).at(-1)?.nextOffset ?? 0);
+    const read = segmentReaderOf(volume);
+    return segments.map((name) => headersOf(read(`${directory}/${name}`)).at(-1)?.nextOffset ?? 0);
   });
   return Math.max(0, ...ends);
 }

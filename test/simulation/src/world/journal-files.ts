@@ -7,20 +7,22 @@ import type { Volume } from './sim-disk.ts';
 const sectorBytes = 512;
 const groupSizeField = 4;
 
-/** Returns the content of a segment as a replay would leave it. `name` is relative to the volume. */
-export function readWithJournal(volume: Volume, name: string): Buffer {
+/** Returns a function that reads a segment of the volume as a replay of its current journal would leave it. */
+export function segmentReaderOf(volume: Volume): (path: string) => Buffer {
   const { disk, mountPoint } = volume;
-  return volume.withoutFaults(() => {
-    const stored = disk.readFile(`${mountPoint}/${name}`);
-    const entries = listJournalFiles(disk, mountPoint)
-      .flatMap((file) => decodeJournalFile(file, disk.readFile(file.path)).entries)
-      .filter((entry) => entry.name === name);
-    const current = entries.slice(entries.findLastIndex(({ bytes }) => bytes.length === 0) + 1);
-    const last = current.at(-1);
-    const content = Buffer.concat([stored], Math.max(stored.length, (last?.position ?? 0) + (last?.bytes.length ?? 0)));
-    for (const { position, bytes } of current) bytes.copy(content, position);
+  const read = (path: string): Buffer => volume.withoutFaults(() => disk.readFile(path));
+  const all = listJournalFiles(disk, mountPoint).flatMap((file) => decodeJournalFile(file, read(file.path)).entries);
+  return (path) => {
+    const stored = read(path);
+    const name = path.slice(mountPoint.length + 1);
+    const own = all.filter((entry) => entry.name === name);
+    const entries = own.slice(own.findLastIndex(({ bytes }) => bytes.length === 0) + 1);
+    const last = entries.at(-1);
+    if (last === undefined) return stored;
+    const content = Buffer.concat([stored], Math.max(stored.length, last.position + last.bytes.length));
+    for (const { position, bytes } of entries) bytes.copy(content, position);
     return content;
-  });
+  };
 }
 
 /** Returns the positions of a journal file's groups, up to the first that has no header. */

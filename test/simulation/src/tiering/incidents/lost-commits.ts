@@ -5,6 +5,7 @@ import { recordsOf, verifyCrc } from '@tidelog/protocol';
 import { partitionId } from '@tidelog/remote';
 import type { SimNode } from '../../cluster/sim-node.ts';
 import { headersOf } from '../../oracle/deleted-records.ts';
+import { segmentReaderOf } from '../../world/journal-files.ts';
 import { epochMs } from '../../world/sim-timers.ts';
 import { coordinatorCount, type Guarantee } from './records.ts';
 import type { Site } from './site.ts';
@@ -56,7 +57,7 @@ function commitsOn(node: SimNode, partition: number, from: number): Decision[] {
   const commits: Decision[] = [];
   let next = from;
   for (const { volume, path } of segmentFilesOf(node, `${transactionTopic}-${partition}`)) {
-    let rest = volume.withoutFaults(() => volume.disk.readFile(path));
+    let rest = segmentReaderOf(volume)(path);
     for (const header of headersOf(rest)) {
       const batch = Chunks.of(rest.subarray(0, header.sizeInBytes));
       rest = rest.subarray(header.sizeInBytes);

@@ -6,7 +6,8 @@ import type { Replica } from '@tidelog/broker';
 import { retentionOf } from '../../cluster/settings.ts';
 import type { SimCluster } from '../../cluster/sim-cluster.ts';
 import type { SimNode } from '../../cluster/sim-node.ts';
-import { headersOf, retentionBoundary, type SegmentFile } from '../../oracle/deleted-records.ts';
+import { bufferedBytesOf, headersOf, retentionBoundary, type SegmentFile } from '../../oracle/deleted-records.ts';
+import { segmentReaderOf } from '../../world/journal-files.ts';
 import type { BucketWatch } from './bucket-watch.ts';
 
 export class TieredRetention {
@@ -45,13 +46,13 @@ export class TieredRetention {
     const remote = segments.filter(({ nextOffset }) => nextOffset > startOffset);
     const local = [
       { sizeInBytes: 0, endOffset: log.localLogStartOffset, ageMs: 0 },
-      ...localSegments(node, log.path, 0),
+      ...localSegments(node, replica, log.path, 0),
     ];
     const all = [
       // Stands for the deleted segments, in case a leader that could not be inspected yet has moved the log start.
       { sizeInBytes: 0, endOffset: startOffset, ageMs: 0 },
       ...remote.map(({ dataBytes, nextOffset }) => ({ sizeInBytes: dataBytes, endOffset: nextOffset, ageMs: 0 })),
-      ...localSegments(node, log.path, endOffset),
+      ...localSegments(node, replica, log.path, endOffset),
     ];
     // The limit may also be reached at the end of a local segment, which can be inside an object.
     const retention = retentionOf(topic, this.#cluster.settings);
@@ -61,19 +62,19 @@ export class TieredRetention {
 }
 
 /** Returns the parts of the segment files that are at or after an offset. */
-function localSegments({ dataVolumes }: SimNode, directory: string, from: number): SegmentFile[] {
+function localSegments({ dataVolumes }: SimNode, replica: Replica, directory: string, from: number): SegmentFile[] {
   const volume = dataVolumes.find(({ mountPoint }) => directory.startsWith(`${mountPoint}/`));
   if (volume?.disk.stat(directory) === undefined) return [];
   const { disk } = volume;
-  return volume.withoutFaults(() => {
-    const names = disk.list(directory).filter((name) => name.endsWith('.log'));
-    return names.sort().flatMap((name, index) => {
-      const path = `${directory}/${name}`;
-      const endOffset = index + 1 < names.length ? Number.parseInt(names[index + 1] ?? '', 10) : Infinity;
-      if (endOffset <= from) return [];
-      if (Number.parseInt(name, 10) >= from) return [{ sizeInBytes: disk.stat(path)?.size ?? 0, endOffset, ageMs: 0 }];
-      const headers = headersOf(disk.readFile(path)).filter(({ baseOffset }) => baseOffset >= from);
-      return [{ sizeInBytes: headers.reduce((sum, { sizeInBytes }) => sum + sizeInBytes, 0), endOffset, ageMs: 0 }];
-    });
+  const names = disk.list(directory).filter((name) => name.endsWith('.log'));
+  return names.sort().flatMap((name, index) => {
+    const path = `${directory}/${name}`;
+    const endOffset = index + 1 < names.length ? Number.parseInt(names[index + 1] ?? '', 10) : Infinity;
+    if (endOffset <= from) return [];
+    const storedBytes = disk.stat(path)?.size ?? 0;
+    const size = storedBytes + bufferedBytesOf(replica, path, storedBytes);
+    if (Number.parseInt(name, 10) >= from) return [{ sizeInBytes: size, endOffset, ageMs: 0 }];
+    const earlier = headersOf(segmentReaderOf(volume)(path)).filter(({ baseOffset }) => baseOffset < from);
+    return [{ sizeInBytes: earlier.reduce((left, { sizeInBytes }) => left - sizeInBytes, size), endOffset, ageMs: 0 }];
   });
 }
