@@ -191,7 +191,11 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
     sources: ['verify-backup.ts'],
     tests: ['verify-backup.test.ts'],
   },
-  'node-disk': { folder: 'packages/base/src/node', sources: ['node-disk.ts'], tests: ['node-disk.test.ts'] },
+  'node-disk': {
+    folder: 'packages/base/src/node',
+    sources: ['node-disk.ts', 'node-disk-queue.ts', 'node-file.ts'],
+    tests: ['node-disk.test.ts', 'node-disk-queue.test.ts'],
+  },
   'log-config': { folder: 'packages/log/src/core', sources: ['log-config.ts'], tests: ['log-config.test.ts'] },
   'server-storage': {
     folder: 'packages/server/src',

@@ -106,3 +106,46 @@ test('one hung operation is a stall even if a queue of others completes promptly
   };
   expect([0, 1, 1].map((hung) => stallAfterOneSecond({ hung }))).toEqual([0, 900, 1900]);
 });
+
+/** A disk with one thread, on which each sync hangs until the test finishes it. */
+function sharingDisk() {
+  const run = manualEventLoop();
+  const queues = new DiskQueues(1);
+  const volumeSyncs: { descriptors: readonly number[]; resolve: (covered: readonly number[]) => void }[] = [];
+  queues.isolate('/a', () => undefined, {
+    sync: (descriptors) => new Promise((resolve) => volumeSyncs.push({ descriptors, resolve })),
+    close: () => Promise.resolve(),
+  });
+  const started = new Map<number, () => void>();
+  const covered: number[] = [];
+  const sync = (descriptor: number): void => {
+    const onCovered = (): void => void covered.push(descriptor);
+    queues.submit('/a/file', 'sync', (finish) => started.set(descriptor, finish), { descriptor, onCovered });
+  };
+  return { run, volumeSyncs, started, covered, sync };
+}
+
+const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
+
+test.for([
+  { syncs: 10, checks: 10, shared: 0 },
+  { syncs: 100, checks: 1, shared: 0 },
+  { syncs: 100, checks: 10, shared: 1 },
+])('$syncs syncs that wait for $checks checks start $shared syncs of the file system', ({ syncs, checks, shared }) => {
+  const { run, volumeSyncs, sync } = sharingDisk();
+  for (const descriptor of range(0, syncs)) sync(descriptor);
+  run(checks, 50);
+  expect(volumeSyncs).toHaveLength(shared);
+});
+
+test('a sync of the file system covers only the syncs that were waiting before it, and that it confirms', async () => {
+  const { run, volumeSyncs, started, covered, sync } = sharingDisk();
+  for (const descriptor of range(0, 30)) sync(descriptor);
+  run(2, 50);
+  started.get(0)?.();
+  sync(5);
+  volumeSyncs[0]?.resolve(range(1, 29));
+  await expect.poll(() => covered).toEqual(range(2, 29));
+  for (const finish of started.values().drop(1)) finish();
+  expect([...started.keys()]).toEqual([0, 1, 29, 5]);
+});

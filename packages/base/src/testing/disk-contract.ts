@@ -3,7 +3,7 @@
  * on. Crash behavior is tested separately for the simulated disk.
  */
 import { expect, test } from 'vitest';
-import { DiskError, type Disk } from '../world/world.ts';
+import { DiskError, durableBlockBytes, type Disk } from '../world/world.ts';
 
 /** Registers the contract tests. `makeDisk` returns a new disk and an existing, empty directory on it. */
 export function testDiskContract(name: string, makeDisk: () => { readonly disk: Disk; readonly root: string }): void {
@@ -31,6 +31,30 @@ export function testDiskContract(name: string, makeDisk: () => { readonly disk: 
     file.write(pieces, 10);
     file.close();
     expect(disk.readFile(`${root}/many`).subarray(10).equals(Buffer.concat(pieces))).toBe(true);
+  });
+
+  test.for(['aligned', 'unaligned'])(`${name}: a durable file takes blocks from %s memory`, async (alignment) => {
+    const { disk, root } = makeDisk();
+    const bytes = 2 * durableBlockBytes;
+    const aligned = disk.allocateBlocks?.(bytes + 1) ?? Buffer.alloc(bytes + 1);
+    const memory = alignment === 'aligned' ? aligned.subarray(0, bytes) : aligned.subarray(1);
+    const file = await disk.openAsync(`${root}/journal`, 'durable');
+    await file.writeAsync([memory.fill('a')], 0);
+    await file.writeAsync([memory.fill('b')], durableBlockBytes);
+    await file.closeAsync();
+    expect(disk.readFile(`${root}/journal`).toString()).toBe('a'.repeat(durableBlockBytes) + 'b'.repeat(bytes));
+  });
+
+  test(`${name}: reserving and freeing space changes neither the content nor the modification time`, async () => {
+    const { disk, root } = makeDisk();
+    const file = disk.open(`${root}/segment`, 'write');
+    file.reserve?.(0, 1_000_000);
+    file.write([Buffer.from('abc')], 0);
+    const before = disk.stat(file.path);
+    await file.unreserve?.();
+    file.close();
+    expect([before?.size, disk.readFile(file.path).toString()]).toEqual([3, 'abc']);
+    expect(Math.abs((disk.stat(file.path)?.modifiedMs ?? NaN) - (before?.modifiedMs ?? NaN))).toBeLessThanOrEqual(1);
   });
 
   test(`${name}: write mode keeps existing content, and read mode requires the file to exist`, () => {

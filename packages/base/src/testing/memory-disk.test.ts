@@ -83,3 +83,16 @@ test('with syncsPerDirectory, an entry survives a crash only if every directory 
   disk.crash(new SeededRandom(1));
   expect([disk.list('/'), disk.list('/a'), disk.list('/b')]).toEqual([['a', 'b'], ['file'], []]);
 });
+
+test('a durable write survives a crash once it has completed, and is torn while it is in flight', async () => {
+  const disk = new MemoryDisk();
+  const file = disk.open('/journal', 'durable');
+  await disk.syncDirectory('/');
+  await file.writeAsync([Buffer.alloc(8192, 'a')], 0);
+  const overwrite = file.writeAsync([Buffer.alloc(4096, 'b')], 4096);
+  disk.crash(new SeededRandom(1), 0.5);
+  await expect(overwrite).rejects.toThrow('OTHER');
+  const content = disk.readFile('/journal').toString();
+  expect(content.slice(0, 4096)).toBe('a'.repeat(4096));
+  expect(new Set(content.slice(4096))).toEqual(new Set(['a', 'b']));
+});

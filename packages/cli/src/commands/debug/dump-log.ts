@@ -98,8 +98,8 @@ async function run(names: readonly string[], flags: Flags): Promise<void> {
 function warnOfJournal(disk: Disk, directory: string): void {
   if (disk.stat(`${directory}/meta.properties`) === undefined || listJournalFiles(disk, directory).length === 0) return;
   console.error(
-    `warning: ${directory} has a journal. If the machine has lost power, the segments lack their latest records ` +
-      'until the broker starts and replays it',
+    `warning: ${directory} has a journal. The segments can lack their latest records ` +
+      'until the broker stops cleanly, or replays the journal after a crash',
   );
 }
 
