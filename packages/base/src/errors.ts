@@ -11,3 +11,8 @@ export function errorMessage(thrown: unknown): string {
 export function toError(thrown: unknown): Error {
   return thrown instanceof Error ? thrown : new Error(String(thrown));
 }
+
+/** Returns true for V8's stack overflow, which has no code, and for an error that quotes it. */
+export function isStackOverflow(error: unknown): boolean {
+  return errorMessage(error).includes('Maximum call stack size exceeded');
+}

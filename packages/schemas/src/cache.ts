@@ -1,10 +1,5 @@
 /** Values that are synchronous once they are loaded. */
-
-export type MaybePromise<T> = T | Promise<T>;
-
-export function andThen<T, U>(value: MaybePromise<T>, map: (value: T) => MaybePromise<U>): MaybePromise<U> {
-  return value instanceof Promise ? value.then(map) : map(value);
-}
+import type { MaybePromise } from '@tidelog/client/serde';
 
 const maxEntries = 1000;
 

@@ -1,7 +1,7 @@
 /** A serde between JSON text and records of any format. */
-import type { Serde } from '@tidelog/client/serde';
+import { andThen, type Serde } from '@tidelog/client/serde';
 import { avroCodec } from './avro/avro-format.ts';
-import { andThen, cached } from './cache.ts';
+import { cached } from './cache.ts';
 import { jsonCodec } from './json/json-format.ts';
 import { protobufCodec } from './protobuf/protobuf-codec.ts';
 import { fetchReferences, type RegistryClient } from './registry-client.ts';

@@ -1,6 +1,6 @@
 /** The part of a typed serde that does not depend on the format. */
-import type { Serde, SerdeContext } from '@tidelog/client/serde';
-import { andThen, cached, type MaybePromise } from './cache.ts';
+import { andThen, type MaybePromise, type Serde, type SerdeContext } from '@tidelog/client/serde';
+import { cached } from './cache.ts';
 import { undefinedFor, type RegistryClient } from './registry-client.ts';
 import type { Schema, SchemaReference, SchemaType, SchemaVersion } from './resources.ts';
 import { deserializer, frame, type Decoder } from './wire-format.ts';
@@ -31,9 +31,9 @@ export interface Format<T, Input> {
   readonly schemaType: SchemaType;
   /** Returns the schema to register or look up. */
   content(): MaybePromise<Pick<Schema, 'schema' | 'references'>>;
-  encode(value: Input): MaybePromise<Uint8Array>;
+  encode(value: Input, context?: SerdeContext): MaybePromise<Uint8Array>;
   /** Returns a function like `encode` for another schema. It throws for a value that does not fit that schema. */
-  encoderOf(latest: SchemaVersion): Promise<(value: Input) => MaybePromise<Uint8Array>>;
+  encoderOf(latest: SchemaVersion): Promise<(value: Input, context?: SerdeContext) => MaybePromise<Uint8Array>>;
   decoderOf(writer: Schema, id: number): MaybePromise<Decoder<T>>;
 }
 
@@ -61,15 +61,16 @@ export function typedSerde<T, Input>(
         `Cannot write with the latest schema of ${subject}: expected ${schemaType}, got ${latest.schemaType}`,
       );
     const encode = await format.encoderOf(latest);
-    return (value: Input) => andThen(encode(value), (payload) => frame(latest.id, payload));
+    return (value: Input, context: SerdeContext) =>
+      andThen(encode(value, context), (payload) => frame(latest.id, payload));
   });
   return {
     usesRegistry: true,
     serialize(value, context) {
       const subject = subjectOf(options, context);
-      if (options.useLatestVersion === true) return andThen(latestWriters(subject), (write) => write(value));
+      if (options.useLatestVersion === true) return andThen(latestWriters(subject), (write) => write(value, context));
       // Encoding comes first, so that an invalid value registers nothing.
-      return andThen(format.encode(value), (payload) => andThen(ids(subject), (id) => frame(id, payload)));
+      return andThen(format.encode(value, context), (payload) => andThen(ids(subject), (id) => frame(id, payload)));
     },
     deserialize: deserializer(client, (writer, id) => {
       if (writer.schemaType === schemaType) return format.decoderOf(writer, id);

@@ -1,6 +1,14 @@
 /** The Confluent wire format: a zero byte, the schema ID as a big-endian int32, and the payload. */
-import { errorMessage, InvalidRecordError, isInvalidRecord, present, type Serde } from '@tidelog/client/serde';
-import { andThen, cached, type MaybePromise } from './cache.ts';
+import {
+  andThen,
+  errorMessage,
+  InvalidRecordError,
+  isInvalidRecord,
+  present,
+  type MaybePromise,
+  type Serde,
+} from '@tidelog/client/serde';
+import { cached } from './cache.ts';
 import type { RegistryClient } from './registry-client.ts';
 import type { Schema } from './resources.ts';
 import { SchemaRegistryError } from './transport.ts';

@@ -2,6 +2,7 @@
  * Reads committed records directly from the partition leaders' logs. It sends no requests, so interceptions, quotas and
  * ACLs do not affect it.
  */
+import { parseExactJson } from '@tidelog/base';
 import type { Replica, TieredOutcome } from '@tidelog/broker';
 import { batchesOf, recordsOf, VisibleBatches, type Record } from '@tidelog/protocol';
 import type { ClusterRuntime } from './cluster-runtime.ts';
@@ -74,7 +75,7 @@ export function decodeRecord<Format extends RecordFormat>(
   const headers = Object.fromEntries(record.headers.map(({ key, value }) => [key.toString(), decode(value)]));
   let value: unknown = decode(record.value);
   try {
-    if (format === 'json' && typeof value === 'string') value = JSON.parse(value);
+    if (format === 'json' && typeof value === 'string') value = parseExactJson(value);
   } catch (cause) {
     throw new Error(
       `the value at offset ${offset} of partition ${partition} is not JSON: ${String(value).slice(0, 100)}`,

@@ -1,6 +1,6 @@
 /** `tidelog queues`: shows and manages the job queues of `kafka.queue()`. */
 import type { JobRetention, JobState, Kafka, Queue, QueueLimits, StoredJob } from '@tidelog/client';
-import { counted, Scheduler } from '@tidelog/base';
+import { bigintAsInteger, counted, Scheduler } from '@tidelog/base';
 import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
 import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import { errorLine } from '@tidelog/operations/dead-letters';
@@ -379,7 +379,7 @@ function printJobs(jobs: readonly StoredJob<Buffer>[]): void {
 }
 
 function resultOf({ error, returnValue, progress }: StoredJob): string {
-  return error ?? JSON.stringify(progress ?? returnValue) ?? '';
+  return error ?? JSON.stringify(progress ?? returnValue, bigintAsInteger) ?? '';
 }
 
 function jsonOf({ bytes, ...job }: StoredJob<Buffer>): object {

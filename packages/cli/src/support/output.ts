@@ -1,5 +1,5 @@
 /** Output helpers for commands: tables for people and JSON for scripts. */
-import { escapeForTerminals } from '@tidelog/base';
+import { bigintAsInteger, escapeForTerminals } from '@tidelog/base';
 import Table from 'cli-table3';
 import { printLines } from './escaped-console.ts';
 
@@ -42,7 +42,7 @@ function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[], las
 }
 
 export function printJson(value: unknown): void {
-  printLines(JSON.stringify(value, null, 2).split('\n'));
+  printLines(JSON.stringify(value, bigintAsInteger, 2).split('\n'));
 }
 
 /** Prints one name per line. If there are none, prints `none` on a terminal. */

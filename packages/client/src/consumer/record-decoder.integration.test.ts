@@ -192,9 +192,9 @@ test.for(['run', 'loop'])(
 test("a key's serializer may fail after the value's serializer has thrown", async () => {
   await using kafka = client();
   const key = { ...string, serialize: () => Promise.reject(new Error('connect ECONNREFUSED')) };
-  const sending = kafka.producer().send(topic('unsent', { key, value: json() }), { key: 'k', value: 1n });
+  const sending = kafka.producer().send(topic('unsent', { key, value: json() }), { key: 'k', value: NaN });
   // Vitest fails the run if the key's rejection is unhandled.
-  await expect(sending).rejects.toThrow('BigInt');
+  await expect(sending).rejects.toThrow('JSON cannot represent NaN');
 });
 
 test('a share consumer without autoRenew keeps its locks while a deserializer hangs', async () => {

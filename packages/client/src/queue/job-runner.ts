@@ -15,7 +15,7 @@ import { wireDelayOf } from './core/due-time.ts';
 import { errorStack, errorText } from './core/error-text.ts';
 import { UnrecoverableError } from './core/job-errors.ts';
 import { defaultAttempts, planFailure, type RetryPolicy } from './core/retry-policy.ts';
-import { encodeReturnValue } from './core/return-value.ts';
+import { encodeReturnValue, jobJson } from './core/return-value.ts';
 import { applicationHeadersOf, retryPolicyOf } from './job-records.ts';
 import type { Job, JobHandler, WorkerOptions } from './options.ts';
 
@@ -84,7 +84,7 @@ class RunningJob implements Job {
   get setProgress(): Job['setProgress'] {
     return (progress) => {
       try {
-        const json = JSON.stringify(progress) ?? '';
+        const json = jobJson(progress);
         const size = Buffer.byteLength(json);
         if (size > maxProgressBytes) throw new Error(`${size} bytes of JSON, expected at most ${maxProgressBytes}`);
         this.#options.onProgress(this.#delivery, json);

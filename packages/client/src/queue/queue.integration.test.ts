@@ -574,7 +574,7 @@ test.concurrent('adds an array as one job and undefined as null, and rejects a f
   await using kafka = client();
   const queue = kafka.queue('odd');
   await expect(queue.addBulk([{ value: 'first' }, { value: forever }])).rejects.toThrow(
-    'Cannot serialize a value of type function as JSON',
+    'Invalid value: JSON cannot represent [Function',
   );
   const pair = ['a', 'b'];
   await queue.add(undefined);

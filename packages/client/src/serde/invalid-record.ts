@@ -3,6 +3,7 @@
  * reject or dead-letter the record. Every other failure is temporary, and the record is retried.
  */
 import { brandErrorClasses, errorMessage } from '@tidelog/base';
+import type { MaybePromise } from '../thenable.ts';
 
 /**
  * Thrown by a deserializer to state that the bytes are invalid, so that no retry can succeed. An asynchronous
@@ -41,4 +42,21 @@ export function isInvalidRecord(error: unknown, how: 'thrown' | 'rejected'): boo
 /** Converts the error of a decoder that depends on nothing but the bytes. */
 export function invalidRecord(cause: unknown): InvalidRecordError {
   return new InvalidRecordError(errorMessage(cause), { cause });
+}
+
+/** Returns the result of `attempt`, or that of `otherwise` if it finds the record invalid. Passes on other errors. */
+export function orIfInvalid<T>(
+  attempt: () => MaybePromise<T>,
+  otherwise: (error: unknown) => MaybePromise<T>,
+): MaybePromise<T> {
+  const recover = (error: unknown, how: 'thrown' | 'rejected'): MaybePromise<T> => {
+    if (!isInvalidRecord(error, how)) throw error;
+    return otherwise(error);
+  };
+  try {
+    const result = attempt();
+    return result instanceof Promise ? result.catch((error: unknown) => recover(error, 'rejected')) : result;
+  } catch (error) {
+    return recover(error, 'thrown');
+  }
 }

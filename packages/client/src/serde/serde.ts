@@ -1,7 +1,12 @@
 /** Serializers and deserializers. The built-in ones are byte-compatible with their Java counterparts. */
-import { adoptThenable } from '../thenable.ts';
-import { invalidRecord, InvalidRecordError } from './invalid-record.ts';
-import { isStandardSchema, validatorOf, type StandardSchema } from './standard-schema.ts';
+import { inspect } from 'node:util';
+import { stringifyExactJson } from '@tidelog/base';
+import { adoptThenable, andThen, type MaybePromise } from '../thenable.ts';
+import { InvalidRecordError } from './invalid-record.ts';
+import { jsonReader, parseJson } from './json-reader.ts';
+import { stringifyKey, writeChecked, writeFitted } from './json-writer.ts';
+import { declaresRevived } from './revive.ts';
+import { inputSchemaOf, isStandardSchema, validatorOf, type StandardSchema } from './standard-schema.ts';
 
 /** Tells a serde what it is processing, for example to derive a schema registry subject. */
 export interface SerdeContext {
@@ -32,6 +37,7 @@ export interface Serde<T, Input = T> {
 }
 
 type Deserialize<T> = (bytes: Buffer | null, context: SerdeContext) => T | Promise<T>;
+type TextFormat<T> = (value: T, context: SerdeContext) => MaybePromise<string>;
 type TextParser<T> = (text: string) => T | Promise<T>;
 
 /**
@@ -57,7 +63,11 @@ export const bytes: Serde<Buffer> = {
  * as one from Zod, Valibot or ArkType, or a function that throws for an invalid value.
  *
  * The consumer returns the validator's output. The producer validates the JSON that it is about to write, so it rejects
- * exactly the values that a consumer would reject.
+ * exactly the values that a consumer would reject. With a schema, it writes only the schema's fields, and its defaults.
+ *
+ * An integer beyond `Number.MAX_SAFE_INTEGER` is read as a `bigint`, unless the validator expects a `number`. Writing a
+ * value that JSON cannot represent, such as `NaN` or a `Map`, throws a `TypeError` with its path. A key is written as
+ * by `JSON.stringify`, with all its fields and without defaults, because its bytes select its partition.
  *
  * @example
  * ```ts
@@ -72,23 +82,40 @@ export function json<T = unknown, Input = T>(validator?: StandardSchema<T, Input
  */
 export function json<T>(validate: (value: unknown) => T | Promise<T>): Serde<T>;
 export function json<T>(validator?: StandardSchema<T, unknown> | ((value: unknown) => T | Promise<T>)): Serde<T> {
-  const format = (value: T): string => {
-    const text = JSON.stringify(value) as string | undefined;
-    if (text === undefined) throw new TypeError(`Cannot serialize a value of type ${typeof value} as JSON`);
-    return text;
-  };
-  if (validator === undefined) return ofText(format, (text) => parseJson(text) as T);
+  if (validator === undefined) {
+    const options = { marksLargeNumbers: true, usesBigintToJson: true };
+    const format: TextFormat<T> = (value, { part }) =>
+      part === 'key' ? stringifyKey(value) : stringifyExactJson(value, options);
+    return ofText(format, (text) => parseJson(text) as T);
+  }
+  // A recursive schema may refer to constants that are not initialized yet.
+  let codec: JsonCodec<T> | undefined;
+  return ofText(
+    (value, context) => (codec ??= jsonCodecOf(validator)).format(value, context),
+    (text) => (codec ??= jsonCodecOf(validator)).parse(text),
+  );
+}
+
+interface JsonCodec<T> {
+  readonly format: TextFormat<T>;
+  readonly parse: TextParser<T>;
+}
+
+function jsonCodecOf<T>(validator: StandardSchema<T, unknown> | ((value: unknown) => MaybePromise<T>)): JsonCodec<T> {
   // An ArkType schema is also a function, so check for a schema first.
-  const validate = isStandardSchema(validator) ? validatorOf(validator) : validator;
-  const parse: TextParser<T> = (text) => validate(parseJson(text));
-  return {
-    ...ofText(format, parse),
-    serialize(value) {
-      const text = format(value);
-      const checked = adoptThenable(parse(text));
-      return checked instanceof Promise ? checked.then(() => Buffer.from(text)) : Buffer.from(text);
-    },
+  const isSchema = isStandardSchema(validator);
+  const schema = isSchema ? inputSchemaOf(validator) : {};
+  const parse = jsonReader(isSchema ? validatorOf(validator) : (value) => adoptThenable(validator(value)), schema);
+  const options = { usesBigintToJson: !declaresRevived(schema) };
+  const format: TextFormat<T> = (value, { part }) => {
+    if (part === 'key') {
+      const text = stringifyKey(value);
+      return andThen(parse(text), () => text);
+    }
+    if (isSchema) return writeFitted(value, parse, schema, options);
+    return andThen(writeChecked(value, parse, options), ({ text }) => text);
   };
+  return { format, parse };
 }
 
 /** A serde for 32-bit big-endian integers, compatible with Java's `IntegerSerializer`. */
@@ -131,26 +158,24 @@ export function textParserOf({ deserialize }: { readonly deserialize: object }):
   return textParsers.get(deserialize);
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    throw invalidRecord(error);
-  }
-}
-
-function ofText<T>(format: (value: T) => string, parse: TextParser<T>): Serde<T> {
+function ofText<T>(format: TextFormat<T>, parse: TextParser<T>): Serde<T> {
   const deserialize: Deserialize<T> = (bytes, context) => parse(present(bytes, context).toString('utf8'));
   textParsers.set(deserialize, parse);
-  return { serialize: (value) => Buffer.from(format(value), 'utf8'), deserialize };
+  return { serialize: (value, context) => andThen(format(value, context), toBytes), deserialize };
+}
+
+function toBytes(text: string): Buffer {
+  return Buffer.from(text, 'utf8');
 }
 
 function fixed<T>(size: number, write: (buffer: Buffer, value: T) => void, read: (buffer: Buffer) => T): Serde<T> {
   return {
-    serialize(value) {
+    serialize(value, { part }) {
       const buffer = Buffer.allocUnsafe(size);
       write(buffer, value);
-      return buffer;
+      // Node.js writes 1.5 as the integer 1, and null as 0. A key must keep its bytes.
+      if (part === 'key' || read(buffer) === value || Object.is(read(buffer), value)) return buffer;
+      throw new TypeError(`Invalid value: a consumer would read ${inspect(value)} as ${inspect(read(buffer))}`);
     },
     deserialize(bytes, context) {
       const buffer = present(bytes, context);

@@ -2,6 +2,8 @@
 import { errorMessage } from '@tidelog/base';
 import { adoptThenable } from '../thenable.ts';
 import { invalidRecord, InvalidRecordError, isInvalidRecord } from './invalid-record.ts';
+import type { SchemaNode } from './revive.ts';
+import { zodInputSchema, type ZodValidator } from './zod-contract.ts';
 
 interface Issue {
   readonly message: string;
@@ -22,6 +24,19 @@ export interface StandardSchema<Output, Input = Output> {
 
 export function isStandardSchema<T>(value: StandardSchema<T, unknown> | object): value is StandardSchema<T, unknown> {
   return '~standard' in value;
+}
+
+/** Returns the JSON Schema of a validator's input, or one that allows any value if the validator cannot describe it. */
+export function inputSchemaOf(schema: StandardSchema<unknown, unknown>): SchemaNode {
+  const { vendor, jsonSchema } = schema['~standard'] as { vendor?: string } & Partial<ZodValidator['~standard']>;
+  if (jsonSchema === undefined) return {};
+  try {
+    if (vendor === 'zod') return zodInputSchema(schema as unknown as ZodValidator);
+    return jsonSchema.input({ target: 'draft-07' });
+  } catch {
+    // Standard JSON Schema lets a library throw for a schema that it cannot convert.
+    return {};
+  }
 }
 
 /** The members of a Zod 4 schema. `_zod` is internal, so its result has no trusted type. */

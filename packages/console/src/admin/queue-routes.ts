@@ -1,6 +1,6 @@
 /** Admin API routes for job queues. A route's declared permission applies to the queue's topic. */
 import { KafkaError, type Queue, type StoredJob } from '@tidelog/client';
-import { Scheduler } from '@tidelog/base';
+import { bigintAsInteger, Scheduler } from '@tidelog/base';
 import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
 import { QueueHistory, QueueLimitsView, QueueSummary, type Shape } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
@@ -183,8 +183,8 @@ function headersOf({ headers }: StoredJob): NonNullable<JobView['headers']> {
 
 function jobView(job: StoredJob<Buffer>, maxBytes: number): JobView {
   const { id, state, priority, attempt, interruptions, createdAt, dueAt, finishedAt, durationMs, error, stack } = job;
-  const run = { finishedAt, durationMs, error, stack, returnValue: JSON.stringify(job.returnValue) };
+  const run = { finishedAt, durationMs, error, stack, returnValue: JSON.stringify(job.returnValue, bigintAsInteger) };
   const shortened = { name: job.name.slice(0, previewBytes), value: payloadOf(job.bytes, maxBytes) };
-  const progress = JSON.stringify(job.progress);
+  const progress = JSON.stringify(job.progress, bigintAsInteger);
   return { id, state, priority, attempt, interruptions, createdAt, dueAt, progress, ...run, ...shortened };
 }

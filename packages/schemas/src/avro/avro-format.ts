@@ -1,6 +1,6 @@
 /** Avro: the typed format, and the codec for JSON text. */
-import { andThen, cached } from '../cache.ts';
-import { stringifyExactJson } from '../exact-json.ts';
+import { andThen, stringifyExactJson } from '@tidelog/client/serde';
+import { cached } from '../cache.ts';
 import { fetchReferences, type NamedSchema, type RegistryClient } from '../registry-client.ts';
 import type { Schema } from '../resources.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';

@@ -1,8 +1,8 @@
 /** Checks a value against an Avro type and encodes it. Fills in defaults and selects union branches. */
 import { types } from 'node:util';
-import { parseExactJson } from '../exact-json.ts';
+import { isOpaque, parseExactJson } from '@tidelog/client/serde';
 import { excerpt, rawJson } from '../untrusted-json.ts';
-import { describeValue, isOpaque } from '../values.ts';
+import { describeValue } from '../values.ts';
 import { encodeWith, readBytes, type BinaryEncoder } from './avro-binary.ts';
 import { branchName, type AvroType, type Field, type RecordType, type UnionType } from './avro-types.ts';
 import { impliedBranch, isWrapped, jsKindOf, jsKindOfValue, type Representation } from './avro-values.ts';

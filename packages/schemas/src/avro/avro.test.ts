@@ -1,6 +1,6 @@
 import avsc from 'avsc';
+import { stringifyExactJson } from '@tidelog/client/serde';
 import { describe, expect, expectTypeOf, test } from 'vitest';
-import { stringifyExactJson } from '../exact-json.ts';
 import { RegistryClient } from '../registry-client.ts';
 import { avroCodec, avroFormat } from './avro-format.ts';
 import { avroReader } from './avro-reader.ts';

@@ -1,5 +1,5 @@
 /** The logical types of Avro 1.12. No conversion rounds a value. */
-import { formatDateTime, formatTime, nanosPerDay, parseTime, parseTimestamp } from '../iso-time.ts';
+import { formatDateTime, formatTime, nanosPerDay, parseTime, parseTimestamp } from '@tidelog/client/serde';
 import { encodeWith, fail, readBytes, readInt } from './avro-binary.ts';
 import type { AvroType } from './avro-types.ts';
 

@@ -1,13 +1,21 @@
 /** JSON Schema: the typed format, and the codec for JSON text. */
 import { isDeepStrictEqual } from 'node:util';
 import { Validator, type Schema as JsonSchema, type SchemaDraft } from '@cfworker/json-schema';
-import { validatorOf, type StandardSchema } from '@tidelog/client/serde';
-import { andThen } from '../cache.ts';
-import { parseExactJson, stringifyExactJson } from '../exact-json.ts';
+import {
+  andThen,
+  jsonReader,
+  parseExactJson,
+  stringifyExactJson,
+  validatorOf,
+  writeChecked,
+  zodContract,
+  type JsonContract,
+  type SerdeContext,
+  type StandardSchema,
+  type ZodValidator,
+} from '@tidelog/client/serde';
 import { fetchReferences, type NamedSchema, type RegistryClient } from '../registry-client.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
-import { dateFormat, revive } from './revive.ts';
-import { zodContract, type JsonContract, type ZodValidator } from './zod-contract.ts';
 
 /** A validator that implements both Standard Schema and Standard JSON Schema, such as a Zod or ArkType schema. */
 export type JsonValidator<T, Input = T> = StandardSchema<T, Input> & {
@@ -39,18 +47,21 @@ export function jsonFormat<T, Input>(
 ): Format<T, Input> {
   const { registered, expected, toJson } = contractOf(validator);
   const schema = stringifyExactJson(registered);
-  const needsReviving = ['int64', dateFormat].some((format) => stringifyExactJson(expected).includes(`${format}"`));
   const validate = validatorOf<T>(validator);
-  const parse = (text: string) =>
-    validate(needsReviving || /\d{16}/.test(text) ? revive(parseExactJson(text), expected) : JSON.parse(text));
+  const parse = jsonReader(validate, expected);
   const print = (output: T): string => stringifyExactJson(toJson(output));
-  const checkedText = (value: Input) =>
+  // The registered schema describes the validator's output, so that is written, unlike in the client's `json()`.
+  const checkedText = (value: Input, context?: SerdeContext) =>
     andThen(validate(value), (output) => {
-      const text = print(output);
-      // The producer rejects a value that a consumer would reject or change.
-      return andThen(parse(text), (read) => {
+      const printed = print(output);
+      // The producer rejects a value that a consumer would reject or change. A key keeps the notation of its numbers.
+      const written =
+        context?.part === 'key'
+          ? andThen(parse(printed), (read) => ({ text: printed, read }))
+          : writeChecked(toJson(output), parse, {});
+      return andThen(written, ({ text, read }) => {
         const again = print(read);
-        if (again === text || isDeepStrictEqual(parseExactJson(again), parseExactJson(text))) return text;
+        if (again === printed || isDeepStrictEqual(parseExactJson(again), parseExactJson(printed))) return text;
         throw new TypeError(
           `A consumer would read ${text.slice(0, 200)} as ${again.slice(0, 200)}. ` +
             'The validator runs for writing and for reading, so it must not change its own output',
@@ -60,10 +71,10 @@ export function jsonFormat<T, Input>(
   return {
     schemaType: 'JSON',
     content: () => ({ schema, references: options.references }),
-    encode: (value) => andThen(checkedText(value), (text) => Buffer.from(text)),
+    encode: (value, context) => andThen(checkedText(value, context), (text) => Buffer.from(text)),
     async encoderOf(latest) {
       const codec = jsonCodec(latest.schema, await fetchReferences(client, latest));
-      return (value) => andThen(checkedText(value), (text) => codec.encode(text));
+      return (value, context) => andThen(checkedText(value, context), (text) => codec.encode(text));
     },
     decoderOf: () => (payload) => parse(utf8.decode(payload)),
   };

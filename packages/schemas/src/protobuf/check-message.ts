@@ -5,7 +5,8 @@
 import { types } from 'node:util';
 import { ScalarType, type DescField, type DescMessage, type DescOneof } from '@bufbuild/protobuf';
 import { isWrapperDesc } from '@bufbuild/protobuf/wkt';
-import { describeValue, isOpaque } from '../values.ts';
+import { isOpaque } from '@tidelog/client/serde';
+import { describeValue } from '../values.ts';
 
 type Properties = Readonly<Record<string, unknown>>;
 

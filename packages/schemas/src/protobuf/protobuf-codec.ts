@@ -2,7 +2,7 @@
 import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
 import type { DescField, DescMessage, FileRegistry, JsonValue, ScalarType } from '@bufbuild/protobuf';
 import type { FileDescriptorProto } from '@bufbuild/protobuf/wkt';
-import { parseExactJson, stringifyExactJson } from '../exact-json.ts';
+import { parseExactJson, stringifyExactJson } from '@tidelog/client/serde';
 import type { NamedSchema } from '../registry-client.ts';
 import { parseFiles } from './descriptors.ts';
 import { link, wellKnownFiles } from './link.ts';

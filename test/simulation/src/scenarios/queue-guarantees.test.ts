@@ -78,8 +78,8 @@ test('progress costs few writes, reaches a new leader and ends with its run', as
     }
     await application.sleep(1000);
     expect((await logEnd()) - before).toBeLessThan(12);
-    for (const invalid of ['é'.repeat(128), 1n]) jobs[0]?.setProgress(invalid);
-    expect(errors).toEqual([expect.stringContaining('258 bytes'), expect.stringContaining('BigInt')]);
+    for (const invalid of ['é'.repeat(128), NaN]) jobs[0]?.setProgress(invalid);
+    expect(errors).toEqual([expect.stringContaining('258 bytes'), expect.stringContaining('cannot represent NaN')]);
     const shown = async () => (await queue.list({ state: 'active', limit: 120 })).jobs.map(({ progress }) => progress);
     expect(await shown()).toEqual(Array(120).fill(100));
     must(cluster.nodes[0]).kill();

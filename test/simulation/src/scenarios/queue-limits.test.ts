@@ -235,7 +235,7 @@ test('completed jobs keep their duration and return value until they expire in a
   await run(async (kafka, application) => {
     const queue = kafka.queue<string>('jobs');
     await queue.setRetention('completed', { ageMs: 60_000 });
-    const results: Record<string, unknown> = { small: { sent: true }, large: 'x'.repeat(5000), invalid: 1n };
+    const results: Record<string, unknown> = { small: { sent: true }, large: 'x'.repeat(5000), invalid: NaN };
     await queue.addBulk(Object.keys(results).map((value) => ({ value, id: value })));
     const returned: unknown[] = [];
     const worker = queue.work(({ value }) => application.sleep(1000).then(() => results[value]), {
@@ -246,7 +246,7 @@ test('completed jobs keep their duration and return value until they expire in a
     await worker.close();
     expect(returned).toEqual(Object.values(results));
     expect((await queue.list({ state: 'completed' })).jobs).toMatchObject([
-      { id: 'invalid', returnValue: undefined, error: expect.stringContaining('BigInt') as string },
+      { id: 'invalid', returnValue: undefined, error: expect.stringContaining('represent NaN') as string },
       { id: 'large', returnValue: undefined, error: expect.stringContaining('5002 bytes') as string },
       { id: 'small', returnValue: { sent: true }, error: undefined, durationMs: expect.closeTo(1000, -2) as number },
     ]);

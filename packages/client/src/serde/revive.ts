@@ -1,11 +1,17 @@
 /** Restores the values of parsed JSON that have no JSON type of their own: bigints and dates. */
-import { parseTimestamp } from '../iso-time.ts';
+import { parseTimestamp, stringifyExactJson } from '@tidelog/base';
 
 /** Marks where a validator expects a `Date`. It never appears in a registered schema. */
 export const dateFormat = 'js-date';
 
-/** The keywords that lead to the schema of a nested value. */
-interface Node {
+/** A JSON Schema of a validator's input, with the keywords that lead to the schema of a nested value. */
+export interface SchemaNode {
+  /** Our own keyword, for an object whose undeclared properties the validator ignores. */
+  readonly removesUndeclared?: boolean;
+  /** Our own keyword, for a value that the application converts before the rest of this schema applies. */
+  readonly isPreprocessed?: boolean;
+  /** Our own keyword, for a value that the application converts after its validation. */
+  readonly isTransformed?: boolean;
   readonly $ref?: string;
   readonly type?: string | readonly string[];
   readonly format?: string;
@@ -13,13 +19,19 @@ interface Node {
   readonly default?: unknown;
   readonly enum?: readonly unknown[];
   readonly required?: readonly string[];
-  readonly properties?: Readonly<Record<string, Node>>;
-  readonly additionalProperties?: Node;
-  readonly items?: Node | Node[];
-  readonly additionalItems?: Node;
-  readonly allOf?: readonly Node[];
-  readonly anyOf?: readonly Node[];
-  readonly oneOf?: readonly Node[];
+  readonly properties?: Readonly<Record<string, SchemaNode>>;
+  readonly additionalProperties?: SchemaNode;
+  readonly items?: SchemaNode | SchemaNode[];
+  readonly additionalItems?: SchemaNode;
+  readonly allOf?: readonly SchemaNode[];
+  readonly anyOf?: readonly SchemaNode[];
+  readonly oneOf?: readonly SchemaNode[];
+}
+
+/** Returns true if a schema has a `bigint` or a `Date` anywhere. */
+export function declaresRevived(root: SchemaNode): boolean {
+  const text = stringifyExactJson(root);
+  return ['int64', dateFormat].some((format) => text.includes(`${format}"`));
 }
 
 /**
@@ -27,8 +39,8 @@ interface Node {
  * `number`. Makes a timestamp a `Date` where the schema has `dateFormat` and allows no string.
  * Changes `parsed` in place, and returns it.
  */
-export function revive(parsed: unknown, root: Node): unknown {
-  function convert(value: unknown, schemas: readonly (Node | undefined)[]): unknown {
+export function revive(parsed: unknown, root: SchemaNode): unknown {
+  function convert(value: unknown, schemas: readonly (SchemaNode | undefined)[]): unknown {
     if (value === null || typeof value === 'boolean' || schemas.length === 0) return value;
     if (typeof value === 'string' && parseTimestamp(value) === undefined) return value;
     const nodes = alternativesOf(schemas, root, value);
@@ -46,39 +58,61 @@ export function revive(parsed: unknown, root: Node): unknown {
       }
       return value;
     }
-    if (nodes.some(({ format }) => format === 'int64' || format === 'uint64'))
-      return Number.isSafeInteger(value) ? BigInt(value as number) : value;
+    if (nodes.some(({ anyOf = [] }) => anyOf.some(isBigint) && anyOf.some(isAnyNumber))) return value;
+    if (nodes.some(isBigint)) return Number.isSafeInteger(value) ? BigInt(value as number) : value;
     return nodes.some(({ type }) => type?.includes('number')) ? Number(value) : value;
   }
   return convert(parsed, [root]);
 }
 
-/** Adds the schemas that combinators and local references lead to, and omits the branches for other objects. */
-function alternativesOf(schemas: readonly (Node | undefined)[], root: Node, value: unknown): Node[] {
+function isBigint({ format }: SchemaNode): boolean {
+  return format === 'int64' || format === 'uint64';
+}
+
+function isAnyNumber(node: SchemaNode): boolean {
+  return node.type === 'number' && Object.keys(node).length === 1;
+}
+
+/** Adds the schemas that combinators and local references lead to. Omits the branches that do not fit a given value. */
+export function alternativesOf(
+  schemas: readonly (SchemaNode | undefined)[],
+  root: SchemaNode,
+  value?: unknown,
+): SchemaNode[] {
+  const [only] = schemas;
+  if (schemas.length === 1 && only !== undefined && !leadsToOthers(only)) return [only];
   const nodes = new Set(schemas);
   // A Set iterator also visits the entries that are added during the loop.
   for (const node of nodes) {
     const { $ref, allOf = [], anyOf = [], oneOf = [] } = node ?? {};
     const branches = [...anyOf, ...oneOf];
     const objects = branches.filter((branch) => resolve(branch, root).required !== undefined);
-    const others = objects.filter((branch) => !mayDescribe(resolve(branch, root), root, value));
+    const others = objects.filter((branch) => value !== undefined && !mayDescribe(resolve(branch, root), root, value));
     // A validator can accept more than its output's schema describes, so a value that fits no branch keeps them all.
     const omitted = new Set(others.length < objects.length ? others : []);
     for (const branch of [...allOf, ...branches]) if (!omitted.has(branch)) nodes.add(branch);
-    if ($ref !== undefined) nodes.add(resolve(node as Node, root));
+    if ($ref !== undefined) nodes.add(resolve(node as SchemaNode, root));
   }
   return [...nodes].filter((node) => node !== undefined);
 }
 
+export function leadsToOthers({ $ref, allOf, anyOf, oneOf }: SchemaNode): boolean {
+  return ($ref ?? allOf ?? anyOf ?? oneOf) !== undefined;
+}
+
 /** Follows a local reference. */
-function resolve(node: Node, root: Node): Node {
+function resolve(node: SchemaNode, root: SchemaNode): SchemaNode {
   if (node.$ref?.startsWith('#') !== true) return node;
   const keys = node.$ref.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
-  return keys.slice(1).reduce<Node | undefined>((parent, key) => Reflect.get(Object(parent), key) as Node, root) ?? {};
+  return (
+    keys
+      .slice(1)
+      .reduce<SchemaNode | undefined>((parent, key) => Reflect.get(Object(parent), key) as SchemaNode, root) ?? {}
+  );
 }
 
 /** Returns false if an object lacks a property that the branch requires, or has another branch's discriminator. */
-function mayDescribe({ required = [], properties = {} }: Node, root: Node, value: unknown): boolean {
+function mayDescribe({ required = [], properties = {} }: SchemaNode, root: SchemaNode, value: unknown): boolean {
   const object = Object(value) as Record<string, unknown>;
   return required.every((key) => {
     const property = resolve(properties[key] ?? {}, root);
@@ -88,10 +122,10 @@ function mayDescribe({ required = [], properties = {} }: Node, root: Node, value
   });
 }
 
-function itemOf({ items, additionalItems }: Node, index: number): Node | undefined {
+export function itemOf({ items, additionalItems }: SchemaNode, index: number): SchemaNode | undefined {
   return Array.isArray(items) ? (items[index] ?? additionalItems) : items;
 }
 
-function propertyOf({ properties = {}, additionalProperties }: Node, key: string): Node | undefined {
+export function propertyOf({ properties = {}, additionalProperties }: SchemaNode, key: string): SchemaNode | undefined {
   return Object.hasOwn(properties, key) ? properties[key] : additionalProperties;
 }

@@ -2,7 +2,7 @@
  * Reduces the JSON Schema that Zod generates to the contract that the application declares. The rest can change with
  * Zod's version or with each process, and the registry would reject such a change or register it as a new version.
  */
-import { dateFormat } from './revive.ts';
+import { dateFormat, type SchemaNode } from './revive.ts';
 
 /** The parts of a Zod 4 schema or check that `zod/v4/core` defines for libraries. */
 interface ZodNode {
@@ -16,6 +16,7 @@ interface ZodDefinition {
   readonly pattern?: RegExp;
   readonly checks?: readonly ZodNode[];
   readonly shape?: Readonly<Record<string, ZodNode>>;
+  readonly catchall?: ZodNode;
   readonly items?: readonly ZodNode[];
   readonly in?: ZodNode;
   readonly out?: ZodNode;
@@ -32,38 +33,60 @@ export interface JsonContract {
   /** The schema to register. */
   readonly registered: object;
   /** The schema that `revive` uses to prepare the validator's input. */
-  readonly expected: object;
+  readonly expected: SchemaNode;
   /** Converts the validator's output to the value to write. */
   readonly toJson: (output: unknown) => unknown;
 }
 
 /** Schemas for the Zod types that have none. Clients that validate with Ajv would reject the format `int64`. */
-const registeredTypes = { bigint: { type: 'integer' }, date: { type: 'string', format: 'date-time' } };
-const expectedTypes = { bigint: { type: 'integer', format: 'int64' }, date: { format: dateFormat } };
+const registeredTypes: Record<string, SchemaNode> = {
+  bigint: { type: 'integer' },
+  date: { type: 'string', format: 'date-time' },
+};
+const expectedTypes: Record<string, SchemaNode> = {
+  bigint: { type: 'integer', format: 'int64' },
+  date: { format: dateFormat },
+};
 
 export function zodContract(validator: ZodValidator): JsonContract {
   const visited: ZodDefinition[] = [];
-  function schemaOf(side: 'input' | 'output', types: Record<string, object>): object {
-    const override = (subschema: Subschema): void => {
-      const { def } = subschema.zodSchema['_zod'];
-      visited.push(def);
-      // Before version 4.5, Zod ignores a function in `unrepresentable`.
-      Object.assign(subschema.jsonSchema, types[def.type ?? '']);
-      keepContract(subschema);
-    };
-    return validator['~standard'].jsonSchema[side]({
-      target: 'draft-07',
-      libraryOptions: { unrepresentable: 'any', override },
-    });
-  }
   // The first pass finds what produces the output.
-  schemaOf('output', {});
+  schemaOf(validator, 'output', (def) => void visited.push(def));
   const hasCodec = visited.some(({ reverseTransform }) => reverseTransform !== undefined);
   const hasTransform = visited.some(({ type }) => type === 'transform');
   // A record has a codec's input, and Zod cannot describe a transform's output.
-  const registered = schemaOf(hasCodec || hasTransform ? 'input' : 'output', registeredTypes);
-  const expected = schemaOf('input', expectedTypes);
-  return { registered, expected, toJson: (output) => (hasCodec ? validator.encode(output) : output) };
+  const side = hasCodec || hasTransform ? 'input' : 'output';
+  return {
+    registered: schemaOf(validator, side, ({ type = '' }) => registeredTypes[type]),
+    expected: zodInputSchema(validator),
+    toJson: (output) => (hasCodec ? validator.encode(output) : output),
+  };
+}
+
+export function zodInputSchema(validator: ZodValidator): SchemaNode {
+  return schemaOf(validator, 'input', (def): SchemaNode | undefined => {
+    if (def.in?.['_zod'].def.type === 'transform') return { isPreprocessed: true };
+    if (def.out?.['_zod'].def.type === 'transform' || def.reverseTransform !== undefined)
+      return { isTransformed: true };
+    if (def.shape !== undefined) return { removesUndeclared: def.catchall === undefined };
+    return expectedTypes[def.type ?? ''];
+  });
+}
+
+function schemaOf(
+  validator: ZodValidator,
+  side: 'input' | 'output',
+  keywordsOf: (def: ZodDefinition) => object | undefined,
+): object {
+  const override = (subschema: Subschema): void => {
+    // Before version 4.5, Zod ignores a function in `unrepresentable`.
+    Object.assign(subschema.jsonSchema, keywordsOf(subschema.zodSchema['_zod'].def));
+    keepContract(subschema);
+  };
+  return validator['~standard'].jsonSchema[side]({
+    target: 'draft-07',
+    libraryOptions: { unrepresentable: 'any', override },
+  });
 }
 
 interface Subschema {
