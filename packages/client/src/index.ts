@@ -29,6 +29,7 @@ export { parseBrokers } from './bootstrap.ts';
 export { brokerError, hasCode, isRetriableError, throwIfError } from './kafka-error.ts';
 export { untilAborted, within } from './cluster/retry-deadline.ts';
 export { untilStalled } from './cluster/close-timeout.ts';
+export { anyRecordSize, codecForCopies } from './producer/tool-options.ts';
 export { aclName } from './admin/acls.ts';
 export { configSources } from './admin/configs.ts';
 export {

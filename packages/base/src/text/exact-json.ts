@@ -48,7 +48,7 @@ export function bigintAsInteger(_key: string, value: unknown): unknown {
 }
 
 export interface ExactJsonOptions {
-  /** Writes a `number` beyond the safe integers with an exponent, so that `parseExactJson` returns no `bigint` for it. */
+  /** Writes a `number` beyond the safe integers with an exponent, so that it is not read as a `bigint`. */
   readonly marksLargeNumbers?: boolean;
   /** Uses `BigInt.prototype.toJSON` if the application has defined it. */
   readonly usesBigintToJson?: boolean;

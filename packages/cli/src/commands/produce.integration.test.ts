@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { Kafka, type Message } from '@tidelog/client';
-import { createCluster } from '@tidelog/testing';
+import { Kafka, string, topic as typedTopic, type Message } from '@tidelog/client';
+import { createCluster, type TestCluster } from '@tidelog/testing';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../testing/formatted-nodes.ts';
 
@@ -145,4 +146,75 @@ test('--keep-partition produces each line to its partition, and fails if the top
   const records = await cluster.records('copy');
   expect(records.map(({ partition, value }) => `${partition}=${value}`).toSorted()).toEqual(['0=0', '1=1', '2=2']);
   await expect(runCommand('produce', 'small', ...flags)).rejects.toThrow(/partition/);
+});
+
+/** Returns a function that produces the contents of a file. */
+function producerOfFiles({ directory, bootstrap }: TestCluster) {
+  return (topic: string, content: string, ...flags: string[]): Promise<unknown> => {
+    const file = join(directory, 'input');
+    writeFileSync(file, content);
+    return runCommand('produce', topic, '--file', file, ...flags, '--bootstrap-server', bootstrap);
+  };
+}
+
+test('files are read as editors save them, and an error names its line and the records written', async () => {
+  const topics = { saved: {}, small: { config: { 'max.message.bytes': 1000 } } };
+  await using cluster = await createCluster({ storage: 'disk', topics });
+  const produce = producerOfFiles(cluster);
+  await produce('saved', '\ufeffa\t1\rb\t2\r\r', '--property', 'parse.key=True');
+  await produce('saved', '\ufeff{"key":"c","value":3}\r\n \r\n', '--json-lines');
+  expect((await cluster.records('saved')).map(({ key, value }) => `${key}=${value}`)).toEqual(['a=1', 'b=2', 'c=3']);
+  await expect(produce('saved', 'a', '--property', 'parse.key=yes')).rejects.toThrow('expected true or false');
+  const deep = `{"value":1}\n\n{"value":${'['.repeat(100_000)}${']'.repeat(100_000)}}\n{"value":2}`;
+  await expect(produce('saved', deep, '--json-lines')).rejects.toThrow(
+    /^line 3 of .*input: its JSON is nested too deeply. 1 record was written to saved$/,
+  );
+  const large = 'x'.repeat(2000);
+  const tooLarge = /^line 2 of .*max.message.bytes of 1000.* 1 record was written/;
+  await expect(produce('small', `a\n${large}\nb`)).rejects.toThrow(tooLarge);
+  await expect(produce('small', `{"value":"a"}\n{"value":"${large}"}`, '--json-lines')).rejects.toThrow(tooLarge);
+  await produce('small', large, '--compression-codec', 'gzip');
+  expect((await cluster.records('small')).map(({ value }) => value)).toEqual(['a', 'a', large]);
+});
+
+test('produce, replay, a table and the test kit write a record that is as large as its topic allows', async () => {
+  const config = { 'max.message.bytes': 10e6 };
+  const topics = {
+    large: { config },
+    again: { config },
+    table: { config: { ...config, 'cleanup.policy': 'compact' } },
+  };
+  await using cluster = await createCluster({ storage: 'disk', topics });
+  const value = randomBytes(1e6).toString('hex');
+  await producerOfFiles(cluster)('large', value, '--whole');
+  await cluster.produce('large', [{ value }]);
+  await runCommand('topics', 'replay', 'large', '--to', 'again', '--yes', '--bootstrap-server', cluster.bootstrap);
+  expect((await cluster.records('again')).map((record) => record.value === value)).toEqual([true, true]);
+  await using kafka = new Kafka(cluster.bootstrap);
+  await using table = await kafka.table(typedTopic('table', { key: string, value: string }));
+  await table.set('key', value);
+  expect(table.get('key') === value).toBe(true);
+});
+
+test('a record that an explicit retention would delete on arrival is rejected, unless that is allowed', async () => {
+  const config = { 'retention.ms': 86_400_000 };
+  const topics = {
+    explicit: { config },
+    unset: {},
+    compacted: { config: { ...config, 'cleanup.policy': 'compact' } },
+    stamped: { config: { ...config, 'message.timestamp.type': 'LogAppendTime' } },
+  };
+  await using cluster = await createCluster({ storage: 'disk', topics });
+  const produce = producerOfFiles(cluster);
+  const lines = `{"key":"a","value":"new","timestamp":${Date.now()}}\n{"key":"b","value":"old","timestamp":1700000000}`;
+  await expect(produce('explicit', lines, '--json-lines')).rejects.toThrow(
+    /line 2 .* 1970-01-20T.* retention.ms of 1 day.*--allow-expired. 1 record was written/,
+  );
+  await produce('explicit', lines, '--json-lines', '--allow-expired');
+  for (const topic of ['unset', 'compacted', 'stamped']) await produce(topic, lines, '--json-lines');
+  // A replay needs no check, because its copies get the current time.
+  const before = Date.now();
+  await runCommand('topics', 'replay', 'unset', '--to', 'explicit', '--yes', '--bootstrap-server', cluster.bootstrap);
+  const isNew = (await cluster.records('explicit')).map(({ timestamp }) => timestamp >= before);
+  expect(isNew.slice(2)).toEqual([false, true, true]);
 });

@@ -1,15 +1,24 @@
 /** `tidelog produce`: writes records to a topic, like kafka-console-producer and kcat. */
 import { accessSync, constants, createReadStream } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
-import { Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
-import { counted, silentLogger, type Logger } from '@tidelog/base';
+import { anyRecordSize, Kafka, type PlainRecord, type Producer, type ProducerOptions } from '@tidelog/client';
+import { counted, errorMessage, isStackOverflow, silentLogger, type Logger } from '@tidelog/base';
 import { Option, type Command } from 'commander';
 import { recordEncoder, withEncodingOptions, type RecordSchemaFlags } from '../schemas/records.ts';
 import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { printJson } from '../support/output.ts';
 import { duplicateSignalMs } from '../support/stop-signal.ts';
-import { linesOf, recordOfJson, recordOfLine, type LineFormat } from '../records/record-input.ts';
+import { Deliveries, placeText, type InputPlace } from '../records/deliveries.ts';
+import { InputTooLargeError, linesOf, wholeOf } from '../records/input-lines.ts';
+import { recordOfJson } from '../records/json-record.ts';
+import { recordOfLine, type LineFormat } from '../records/record-input.ts';
+import {
+  checkNotExpired,
+  checkSize,
+  expiryMsOf,
+  maxMessageBytesOf,
+  readableConfigOf,
+  tooLargeText,
+} from '../records/topic-limits.ts';
 import { WaitNotices } from '../support/wait-notices.ts';
 
 interface ProduceFlags extends RecordSchemaFlags {
@@ -21,6 +30,7 @@ interface ProduceFlags extends RecordSchemaFlags {
   readonly whole?: boolean;
   readonly jsonLines?: boolean;
   readonly keepPartition?: boolean;
+  readonly allowExpired?: boolean;
   readonly keySeparator?: string;
   readonly property: readonly string[];
   readonly readerProperty: readonly string[];
@@ -60,6 +70,7 @@ export function addProduce(program: Command): void {
         .implies({ jsonLines: true })
         .conflicts(['partition', 'whole']),
     )
+    .option('--allow-expired', "produce JSON lines whose timestamp is older than the topic's retention.ms")
     .option('--key-separator <text>', 'split each line into key and value at this separator')
     .option('--property <key=value>', 'line reader property, as in kafka-console-producer (repeatable)', collect, [])
     .option('--reader-property <key=value>', 'same as --property', collect, [])
@@ -68,7 +79,12 @@ export function addProduce(program: Command): void {
   withEncodingOptions(command).addHelpText('after', examples).action(produce);
 }
 
-/** Print delivery failures as they occur instead of at the end, because the input may never end. */
+/** The default of socket.request.max.bytes. It limits input that shrinks before it is sent. */
+const defaultMaxInputBytes = 100 * 1024 * 1024;
+/** JSON escapes a control character in six bytes. */
+const escapedBytesMax = 6;
+
+/** Print problems as they occur instead of at the end, because the input may never end. */
 const printError: Logger['error'] = ({ err }, text) =>
   console.error(err instanceof Error ? `${text}: ${err.message}` : text);
 const logger: Logger = { ...silentLogger, warn: printError, error: printError };
@@ -83,7 +99,7 @@ async function produce(first: string | undefined, others: readonly string[], fla
   if (values.length > 0 && hasLineOptions === true) {
     throw new Error('value arguments cannot be combined with --file, --json-lines, --key-separator or --property');
   }
-  const records = values.length > 0 ? values.map((value) => ({ value })) : input(flags);
+  const parse = lineParser(flags);
   const timeoutMs = Number(flags.timeout);
   await using kafka = new Kafka({
     brokers: flags.bootstrapServer,
@@ -96,15 +112,17 @@ async function produce(first: string | undefined, others: readonly string[], fla
   });
   // Fetch metadata once without retries, so that an unreachable cluster is reported immediately.
   await kafka.cluster.metadata.refresh([topic], { create: true });
-  const producer = kafka.producer({ ...producerOptions(flags), deliveryTimeoutMs: timeoutMs });
+  const producer = kafka.producer({ ...producerOptions(flags), ...anyRecordSize, deliveryTimeoutMs: timeoutMs });
   const common = commonParts(flags);
   const encode = await recordEncoder(topic, flags);
   const prepare: Prepare = encode === undefined ? common : (record) => encode(common(record));
-  if (Array.isArray(records)) await sendAll(producer, topic, await Array.fromAsync(records, prepare), flags);
-  else await stream(producer, topic, records, { prepare, flags });
+  if (values.length === 0) return await stream({ kafka, producer, topic, parse, prepare, flags });
+  await sendAll(producer, topic, await Array.fromAsync(values, (value) => prepare({ value })), flags);
 }
 
 type Prepare = (record: PlainRecord) => PlainRecord | Promise<PlainRecord>;
+/** Returns undefined for a line that has no record. */
+type LineParser = (line: Buffer) => PlainRecord | undefined;
 
 /** Sends the records given as arguments and prints the partition and offset of each. */
 async function sendAll(
@@ -121,21 +139,77 @@ async function sendAll(
   }
 }
 
-async function stream(
-  producer: Producer,
-  topic: string,
-  records: AsyncIterable<PlainRecord>,
-  { prepare, flags }: { readonly prepare: Prepare; readonly flags: ProduceFlags },
-): Promise<void> {
-  let count = 0;
+interface StreamJob {
+  readonly kafka: Kafka;
+  readonly producer: Producer;
+  readonly topic: string;
+  readonly parse: LineParser;
+  readonly prepare: Prepare;
+  readonly flags: ProduceFlags;
+}
+
+/** Sends the records of the files or of standard input. */
+async function stream({ kafka, producer, topic, parse, prepare, flags }: StreamJob): Promise<void> {
   if (flags.file.length === 0 && !process.stdin.isTTY) process.on('SIGINT', onInterrupt);
-  for await (const record of records) {
-    if (!producer.enqueue(topic, await prepare(record))) await producer.ready();
-    count++;
+  // Check all files first, so that a misspelled name fails before any record is produced.
+  for (const path of flags.file) accessSync(path, constants.R_OK);
+  await kafka.cluster.topicMetadata(topic, { create: true });
+  const config = await readableConfigOf(kafka, topic);
+  const expiryMs = flags.allowExpired === true ? Infinity : expiryMsOf(config);
+  const { maxInputBytes, maxRecordBytes } = sizeLimits(maxMessageBytesOf(config), flags);
+  if (flags.file.length === 0 && process.stdin.isTTY)
+    console.error('Enter one record per line. Press Ctrl-D to finish.');
+  const deliveries = new Deliveries(producer, topic);
+  const send = async (record: PlainRecord, place: InputPlace): Promise<boolean> => {
+    checkNotExpired(record, expiryMs);
+    const prepared = await prepare(record);
+    checkSize(prepared, maxRecordBytes);
+    return await deliveries.send(prepared, place);
+  };
+  let place: InputPlace = { source: 'standard input' };
+  async function sendFile(path: string | undefined): Promise<boolean> {
+    const input = path === undefined ? process.stdin : createReadStream(path);
+    const source = path ?? 'standard input';
+    place = { source };
+    if (flags.whole === true) return await send({ value: await wholeOf(input, maxInputBytes) }, place);
+    let line = 1;
+    place = { source, line };
+    for await (const bytes of linesOf(input, maxInputBytes)) {
+      const record = parse(bytes);
+      if (record !== undefined && !(await send(record, place))) return false;
+      place = { source, line: ++line };
+    }
+    return true;
   }
-  await producer.flush();
+  let inputError: Error | undefined;
+  try {
+    for (const path of flags.file.length === 0 ? [undefined] : flags.file) if (!(await sendFile(path))) break;
+  } catch (error) {
+    const exceedsTopic = error instanceof InputTooLargeError && maxInputBytes === maxRecordBytes;
+    inputError = new Error(`${placeText(place)}: ${exceedsTopic ? tooLargeText(maxRecordBytes) : reasonOf(error)}`);
+  }
+  const count = await deliveries.finish(inputError);
   if (flags.json === true) printJson({ topic, records: count });
   else console.error(`${counted(count, 'record')} written to ${topic}.`);
+}
+
+function reasonOf(error: unknown): string {
+  return isStackOverflow(error) ? 'its JSON is nested too deeply' : errorMessage(error);
+}
+
+/** Returns the limits of a line or a whole file, and of the record that it becomes. */
+function sizeLimits(maxMessageBytes: number, flags: ProduceFlags): Record<'maxInputBytes' | 'maxRecordBytes', number> {
+  if (maxMessageBytes === Infinity) return { maxInputBytes: defaultMaxInputBytes, maxRecordBytes: Infinity };
+  const isCompressed = flags.compressionCodec !== 'none';
+  const mayShrink = isCompressed || flags.jsonLines === true || hasSchema(flags);
+  return {
+    maxInputBytes: mayShrink ? Math.max(defaultMaxInputBytes, escapedBytesMax * maxMessageBytes) : maxMessageBytes,
+    maxRecordBytes: isCompressed ? Infinity : maxMessageBytes,
+  };
+}
+
+function hasSchema({ keySchema, valueSchema }: ProduceFlags): boolean {
+  return keySchema === true || valueSchema === true;
 }
 
 /**
@@ -149,22 +223,13 @@ function onInterrupt(): void {
 }
 let interruptedAt: number | undefined;
 
-async function* input(flags: ProduceFlags): AsyncGenerator<PlainRecord, void, undefined> {
-  const { file: files, whole, jsonLines } = flags;
+function lineParser(flags: ProduceFlags): LineParser {
   const format = lineFormat(flags);
-  const fromKeyboard = files.length === 0 && process.stdin.isTTY;
-  if (fromKeyboard) console.error('Enter one record per line. Press Ctrl-D to finish.');
-  // Check all files first, so that a misspelled name fails before any record is produced.
-  for (const path of files) accessSync(path, constants.R_OK);
-  if (whole === true) {
-    if (files.length === 0) yield { value: await buffer(process.stdin) };
-    for (const path of files) yield { value: await readFile(path) };
-    return;
-  }
-  for (const path of files.length === 0 ? [undefined] : files) {
-    for await (const line of linesOf(path === undefined ? process.stdin : createReadStream(path)))
-      yield jsonLines === true ? recordOfJson(line, flags) : recordOfLine(line, format);
-  }
+  const isBlank = (line: Buffer): boolean => line.every((byte) => byte === 0x20 || byte === 0x09);
+  if (flags.jsonLines === true) return (line) => (isBlank(line) ? undefined : recordOfJson(line, flags));
+  // An empty line is a record only if the whole line is the value, as it is.
+  const skipsEmpty = format.keySeparator !== undefined || format.headers !== undefined || flags.valueSchema === true;
+  return (line) => (skipsEmpty && line.length === 0 ? undefined : recordOfLine(line, format));
 }
 
 function lineFormat({ keySeparator, property, readerProperty }: ProduceFlags): LineFormat {
@@ -175,8 +240,14 @@ function lineFormat({ keySeparator, property, readerProperty }: ProduceFlags): L
     return value;
   };
   const separator = take('key.separator', '\t');
-  const hasKeys = take('parse.key', 'false') === 'true';
-  const hasHeaders = take('parse.headers', 'false') === 'true';
+  const takeBoolean = (name: string): boolean => {
+    const text = take(name, 'false');
+    const value = text.trim().toLowerCase();
+    if (value === 'true' || value === 'false') return value === 'true';
+    throw new Error(`invalid --property ${name}=${text}: expected true or false`);
+  };
+  const hasKeys = takeBoolean('parse.key');
+  const hasHeaders = takeBoolean('parse.headers');
   const headers = {
     delimiter: take('headers.delimiter', '\t'),
     separator: take('headers.separator', ','),

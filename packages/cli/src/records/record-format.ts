@@ -65,8 +65,10 @@ function joined(parts: readonly Printed[]): Printed {
 /** Formats a record as JSON. Data that is not valid UTF-8 is base64-encoded in `keyBase64` or `valueBase64`. */
 export function jsonLine(message: Message): string {
   const { topic, partition, offset, timestamp, key, value, headers } = message;
-  const pairs = printedHeaders(headers.stored).map(({ key: name, value: text }) => ({
-    key: name.toString('utf8'),
+  const { stored } = headers;
+  const shown = printedHeaders(stored);
+  const pairs = shown.map(({ key: name, value: text }) => ({
+    ...jsonBytes('key', name),
     ...jsonBytes('value', text),
   }));
   return JSON.stringify({
@@ -75,6 +77,8 @@ export function jsonLine(message: Message): string {
     offset,
     timestamp,
     deliveryCount: deliveryCountOf(message),
+    // Without this mark, `tidelog produce` would copy the record with only the printed headers.
+    truncated: shown === stored ? undefined : true,
     ...jsonBytes('key', key),
     ...jsonBytes('value', value),
     headers: pairs,

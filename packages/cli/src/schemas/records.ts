@@ -1,6 +1,7 @@
 /** Converts the keys and values of `tidelog produce` and `tidelog consume` between JSON text and registered schemas. */
 import { InvalidRecordError, topic, type Message, type PlainRecord, type Serde } from '@tidelog/client';
 import { errorMessage } from '@tidelog/base';
+import { decodeText } from '@tidelog/base/text-file';
 import type { SchemaRegistryError } from '@tidelog/schemas';
 import { Option, type Command } from 'commander';
 import { wholeNumber } from '../support/common-options.ts';
@@ -62,7 +63,6 @@ export async function recordEncoder(name: string, flags: RecordSchemaFlags) {
     if (flags.schemaRegistry === undefined) return undefined;
     throw new Error('--schema-registry requires --value-schema or --key-schema');
   }
-  const utf8 = new TextDecoder('utf-8', { fatal: true });
   let count = 0;
   return async (record: PlainRecord): Promise<PlainRecord> => {
     const encoded = { ...record };
@@ -71,7 +71,7 @@ export async function recordEncoder(name: string, flags: RecordSchemaFlags) {
       const data = record[part];
       if (data === undefined || data === null) continue;
       try {
-        const text = typeof data === 'string' ? data : utf8.decode(data);
+        const text = typeof data === 'string' ? data : decodeText(data, 'it');
         encoded[part] = await serde.serialize(text, { topic: name, part });
       } catch (cause) {
         throw new Error(`cannot encode the ${part} of record ${count}: ${errorMessage(cause)}`, { cause });

@@ -25,7 +25,7 @@ export function hasSameFields(value: unknown, output: unknown): boolean {
  * Returns a value without the fields that its schema removes, or the value itself if nothing changes.
  *
  * Without `output`, only the JSON Schema decides, and a consumer always reads the result like the value. With the
- * schema's `output` for the value, its fields decide too, and its defaults are added. The caller must check that result.
+ * schema's `output` for the value, its fields decide too, and its defaults are added. The caller must check that.
  */
 export function fitToSchema(value: unknown, output: unknown, root: SchemaNode): unknown {
   return fit(value, output, [root], root);

@@ -120,6 +120,19 @@ test('binary values are returned as base64 and long values are truncated', async
   expect(records[1]?.value).toEqual({ size: 200_001, text: `x${'é'.repeat(32_767)}` });
 });
 
+test('a resend and a replay write a record that is as large as the topic allows', async () => {
+  await using kafka = new Kafka(cluster.bootstrap);
+  await kafka.admin.createTopics({ large: { config: { 'max.message.bytes': 10e6 } }, ordinary: {} });
+  await kafka.producer({ maxRequestBytes: 10e6 }).send('large', { value: Buffer.alloc(2e6) });
+  const position = { partition: 0, offset: 0 };
+  expect(await post('/topics/large/resend', { source: { topic: 'large', ...position } })).toMatchObject({
+    status: 201,
+  });
+  // The copy fits because it is compressed.
+  const replayed = await post('/topics/ordinary/replay', { source: 'large', records: [position] });
+  expect(replayed.body).toEqual({ count: 1 });
+});
+
 test('a download and a resend contain the complete bytes of a record', async () => {
   for (const name of ['failed', 'retried']) await post('/topics', { name, partitions: 3 });
   await using kafka = new Kafka(cluster.bootstrap);

@@ -1,5 +1,5 @@
 /** Admin API routes that read, stream, download, produce, resend and replay records. */
-import type { Producer } from '@tidelog/client';
+import { anyRecordSize, codecForCopies, type Producer } from '@tidelog/client';
 import { Scheduler } from '@tidelog/base';
 import { fetchTopic } from '@tidelog/operations';
 import { isDeadLetterHeader } from '@tidelog/operations/dead-letters';
@@ -44,7 +44,11 @@ export function addRecordRoutes(app: FastifyInstance, context: AdminContext): vo
   addReadRoutes(app, { ...context, decoderOf });
   addLiveRoute(app, { ...context, decoderOf });
   // The producer has the broker's credentials, so it must not recreate a topic that is deleted during a request.
-  const producer = context.kafka.producer({ deliveryTimeoutMs: 10_000, allowAutoTopicCreation: false });
+  const producer = context.kafka.producer({
+    ...anyRecordSize,
+    deliveryTimeoutMs: 10_000,
+    allowAutoTopicCreation: false,
+  });
   addWriteRoutes(app, context, producer);
   addReplayRoute(app, context, producer);
 }
@@ -146,6 +150,7 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext, producer: P
       await fetchTopic(kafka.cluster, params.topic);
       const [key, value] = await limited(reply, () => Promise.all([encode(request, 'key'), encode(request, 'value')]));
       const record = { key, value, headers: body.headers, partition: body.partition };
+      producer.setCompression('none');
       const { partition, offset } = await producer.send(params.topic, record);
       return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
     },
@@ -161,6 +166,7 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext, producer: P
       await fetchTopic(kafka.cluster, topic);
       const { partition, offset } = await limited(reply, async () => {
         const copy = copyOf(request, await readRecord(kafka, source), () => true);
+        producer.setCompression(codecForCopies([copy]));
         return await producer.send(topic, { ...copy, partition: target });
       });
       return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
@@ -201,6 +207,7 @@ function addReplayRoute(app: FastifyInstance, { kafka, viewerOf, limited }: Admi
           const offsets = positions.map(({ offset }) => offset);
           for await (const originals of readRecordsAt(kafka, { topic: source, partition }, offsets)) {
             const copies = originals.map((one) => copyOf(request, one, (name) => !isDeadLetterHeader(name)));
+            producer.setCompression(codecForCopies(copies));
             if (copies.length > 0) await producer.send(topic, copies);
             count += copies.length;
           }

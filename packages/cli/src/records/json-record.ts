@@ -1,0 +1,114 @@
+/** Parses the JSON lines that `tidelog consume --json` and the console export. */
+import { isUtf8 } from 'node:buffer';
+import { invalidTextError } from '@tidelog/base/text-file';
+import type { PlainRecord } from '@tidelog/client';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const headerFields = ['key', 'keyBase64', 'value', 'valueBase64'];
+const recordFields = [...headerFields, 'headers', 'timestamp', 'partition'];
+/** These describe where and how an exported record was read. */
+const exportedFields = ['topic', 'offset', 'deliveryCount', 'truncated', 'omittedHeaders'];
+const noTimestamp = -1;
+
+/** Parses a JSON line into a record. Its topic and offset are ignored. The value may be any JSON. */
+export function recordOfJson(line: Buffer, { keepPartition = false } = {}): PlainRecord {
+  const record = parse(line);
+  if (!isObject(record) || !('value' in record || 'valueBase64' in record)) {
+    throw new Error('each line must be a JSON object with a "value" field, such as {"key":"k","value":"v"}');
+  }
+  checkFields(record, recordFields, exportedFields);
+  const { headers, timestamp = noTimestamp, partition, truncated } = record;
+  if (truncated === true) throw new Error('cannot produce a truncated record; export it with "tidelog consume --json"');
+  if (keepPartition && !Number.isInteger(partition))
+    throw new Error('--keep-partition requires an integer "partition" field');
+  if (!Number.isSafeInteger(timestamp))
+    throw new Error(`invalid "timestamp" ${JSON.stringify(timestamp)}: expected milliseconds since the Unix epoch`);
+  return {
+    key: bytesOf(record, 'key'),
+    value: bytesOf(record, 'value'),
+    headers: headersOf(headers ?? []),
+    ...(keepPartition && { partition: partition as number }),
+    ...(timestamp !== noTimestamp && { timestamp: timestamp as number }),
+  };
+}
+
+function parse(line: Buffer): unknown {
+  if (!isUtf8(line) || line.includes(0)) throw invalidTextError('it');
+  // Files that were concatenated have a byte order mark in the middle.
+  const text = line.toString('utf8').replace(/^\ufeff/, '');
+  let record: unknown;
+  try {
+    record = JSON.parse(text);
+  } catch (cause) {
+    throw new Error(`invalid JSON: ${text.slice(0, 80)}`, { cause });
+  }
+  if (!isObject(record) || hasOnlyText(record)) return record;
+  const { key, value, headers } = JSON.parse(text, numberAsWritten) as Fields;
+  return { ...record, ...('value' in record && { value }), key, headers };
+}
+
+/** Returns true if no key, value or header needs to be serialized. */
+function hasOnlyText({ key, value, headers }: Fields): boolean {
+  const isText = (part: unknown): boolean => part === undefined || part === null || typeof part === 'string';
+  const hasText = (header: unknown): boolean => (isObject(header) ? Object.values(header).every(isText) : false);
+  return isText(key) && isText(value) && (Array.isArray(headers) ? headers.every(hasText) : hasText(headers ?? {}));
+}
+
+/** These functions exist in Node.js but not yet in TypeScript's type definitions. */
+const json = JSON as JSON & { rawJSON: (text: string) => unknown; isRawJSON: (value: unknown) => boolean };
+
+/** Preserves the source text of numbers, because converting a 64-bit ID to a JavaScript number would round it. */
+function numberAsWritten(_name: string, value: unknown, context?: { readonly source: string }): unknown {
+  return typeof value === 'number' && context !== undefined ? json.rawJSON(context.source) : value;
+}
+
+function headersOf(headers: unknown): [string, string | Buffer | null][] {
+  const list: unknown = isObject(headers) ? Object.entries(headers).map(([key, value]) => ({ key, value })) : headers;
+  const expected = 'invalid "headers": expected {"name":"text"} or [{"key":"name","value":"text"}]';
+  if (!Array.isArray(list)) throw new Error(expected);
+  return list.map((header: unknown) => {
+    if (!isObject(header)) throw new Error(expected);
+    checkFields(header, headerFields);
+    const name = bytesOf(header, 'key');
+    if (name === null) throw new Error(expected);
+    if (typeof name !== 'string') throw new Error('cannot produce a header whose name is not UTF-8 text');
+    return [name, bytesOf(header, 'value')];
+  });
+}
+
+function checkFields(fields: Fields, known: readonly string[], ignored: readonly string[] = []): void {
+  const unknown = Object.keys(fields).find((name) => !known.includes(name) && !ignored.includes(name));
+  if (unknown === undefined) return;
+  throw new Error(
+    `unknown field ${JSON.stringify(unknown.slice(0, 80))}: expected ${known.join(', ')}. ` +
+      'To produce each whole line as a value, omit --json-lines',
+  );
+}
+
+function bytesOf(fields: Fields, name: 'key' | 'value'): string | Buffer | null {
+  const value = fields[name] ?? null;
+  const base64 = fields[`${name}Base64`] ?? null;
+  if (base64 !== null) {
+    if (value !== null) throw new Error(`expected either "${name}" or "${name}Base64", but found both`);
+    return decodeBase64(base64, `${name}Base64`);
+  }
+  if (value === null) return null;
+  if (typeof value !== 'string') return JSON.stringify(value);
+  if (!value.isWellFormed()) throw new Error(`"${name}" has half of a surrogate pair, which UTF-8 cannot encode`);
+  return value;
+}
+
+/** Node.js skips invalid characters, and stops at the first padding. */
+function decodeBase64(text: unknown, name: string): Buffer {
+  if (typeof text === 'string') {
+    const bytes = Buffer.from(text, 'base64');
+    if (bytes.length === Buffer.byteLength(text.replaceAll(/\s/g, ''), 'base64') && !/[^\w\s+/=-]/.test(text))
+      return bytes;
+  }
+  throw new Error(`"${name}" is not valid base64`);
+}
+
+function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !json.isRawJSON(value);
+}
