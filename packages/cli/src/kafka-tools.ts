@@ -8,6 +8,7 @@
  */
 import { clientConfigArguments } from './kafka-client-configs.ts';
 import { consumeArguments, shareConsumeArguments } from './kafka-console-consumer.ts';
+import { lacksZone } from './support/dates.ts';
 import {
   consumerPerfArguments,
   latencyArguments,
@@ -153,8 +154,9 @@ const nameListers = new Set(['kafka-topics', 'kafka-consumer-groups', 'kafka-sha
 
 /** Translates an invocation of a Kafka tool to `tidelog` arguments. Other invocations are returned unchanged. */
 export function translateKafkaTool(args: readonly string[]): readonly string[] {
-  const [name = '', ...given] = args;
+  const [name = '', ...typed] = args;
   if (!name.startsWith('kafka-')) return args;
+  const given = typed.map((argument, index) => withKafkaZone(argument, typed[index - 1]));
   const tool = tools[name];
   if (tool === undefined) throw new Error(`${name} is not supported. Supported tools: ${kafkaToolNames.join(', ')}`);
   const command = tool.command.split(' ');
@@ -172,4 +174,10 @@ export function translateKafkaTool(args: readonly string[]): readonly string[] {
     return [...command, subcommand, ...rest.toSpliced(at, 1), ...(isNameList ? ['--names'] : [])];
   if (rest.includes('--help')) return [...command, '--help'];
   throw new Error(`${name}: specify one of ${Object.keys(subcommands).join(', ')}`);
+}
+
+/** Kafka's tools read a time without a zone as UTC. */
+function withKafkaZone(argument: string, previous: string | undefined): string {
+  const time = previous === '--to-datetime' ? argument : /^--to-datetime=(.*)/.exec(argument)?.[1];
+  return time !== undefined && lacksZone(time) ? `${argument}+00:00` : argument;
 }

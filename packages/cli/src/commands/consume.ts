@@ -9,6 +9,7 @@ import { collect, wholeNumber, withCommonOptions } from '../support/common-optio
 import { LineOutput } from '../support/line-output.ts';
 import { printFailures } from '../support/output.ts';
 import {
+  confirmRange,
   isOffset,
   offsetRanges,
   startAt,
@@ -102,6 +103,8 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   if (shareGroup === undefined && (flags.release ?? flags.reject) === true) {
     throw new Error('--release and --reject require --share-group <id>');
   }
+  // A group commits the position that --from selects.
+  confirmRange(flags, flags.group === undefined ? 'reads' : 'changes');
   const print = printerFor(flags);
   await using kafka = new Kafka({ brokers, clientId, tls, sasl, requestListener: new WaitNotices() });
   const decoder = await RecordDecoder.create(flags);

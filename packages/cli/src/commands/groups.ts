@@ -59,7 +59,7 @@ function addReset(groups: Command): void {
     .option('--to-current', 'reset to the current offset, or to the latest if there is none')
     .option('--to-offset <n>', 'reset to this offset, clamped to the available range', wholeNumber)
     .option('--shift-by <n>', 'shift the current offset by n, which may be negative', wholeNumber)
-    .option('--to-datetime <time>', 'reset to a time, such as 2026-11-29T12:00:00.000 (UTC by default)')
+    .option('--to-datetime <time>', 'reset to a time, such as 2026-11-29T12:00Z or 2026-11-29T13:00+01:00')
     .option('--by-duration <duration>', 'reset to a duration before now, such as 2h30m or PT2H30M')
     .addOption(
       new Option('--from-file <file>', 'reset to the offsets in a CSV file, as written by --export').conflicts([

@@ -9,7 +9,7 @@ import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { confirmDeletion, confirmWarnings } from '../support/confirmation.ts';
-import { parseDate } from '../support/dates.ts';
+import { confirmTime, parseDate } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
@@ -156,6 +156,7 @@ function withJobOptions(command: Command): Command {
 function timeOf(text: string): number {
   const time = parseDate(text);
   if (Number.isNaN(time)) throw new InvalidArgumentError('Expected ISO 8601, for example 2027-01-01T09:00Z.');
+  confirmTime('--at', text, 'changes');
   return time;
 }
 

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { translateKafkaTool } from '../kafka-tools.ts';
 import { startOrdersCluster } from '../testing/orders-cluster.ts';
 
 test('reset-offsets --from-file restores the offsets that --export printed', async () => {
@@ -18,4 +19,16 @@ test('reset-offsets --from-file clamps offsets and rejects malformed lines', asy
   const reset = (csv: string) => run(`groups reset-offsets billing --export --from-file ${fileWith(csv)}`);
   expect(await reset('orders,0,99\r\n')).toBe('orders,0,3');
   await expect(reset('orders,0,1\norders,1')).rejects.toThrow(':2: invalid line');
+});
+
+test("outside UTC, a time without a zone is rejected, but is UTC under the name of Kafka's tool", async () => {
+  const { run } = await startOrdersCluster();
+  vi.stubEnv('TZ', 'Asia/Tokyo');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const options = '--group billing --topic orders --export --to-datetime 2001-01-01T00:00:00.000';
+  await expect(run(`groups reset-offsets ${options}`)).rejects.toThrow('has no time zone');
+  await expect(run('topics replay orders --dry-run --from 2001-01-01')).rejects.toThrow('has no time zone');
+  const translated = translateKafkaTool(`kafka-consumer-groups --reset-offsets ${options}`.split(' '));
+  expect(translated).toContain('2001-01-01T00:00:00.000+00:00');
+  expect(await run(translated.join(' '))).toBe('orders,0,0\norders,1,0');
 });

@@ -2,16 +2,17 @@
  * The `reset-offsets` subcommand of `tidelog groups`. It computes and prints the new offset
  * of each partition, and commits it with --execute. The coordinator accepts that only while the group has no members.
  */
-import { readFileSync } from 'node:fs';
 import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
+import { readTextFile } from '@tidelog/base/text-file';
 import { durationMs } from '@tidelog/base/units';
 import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
 import type { OffsetChange } from '@tidelog/operations/views';
-import { parseDate } from '../support/dates.ts';
+import { confirmTime, parseDate } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
 import type { GroupFlags, SelectedGroups } from './group-selection.ts';
+import { csvLine, parseOffsetsCsv } from './offsets-csv.ts';
 import { partitionsOf } from './topic-specs.ts';
 
 export interface ResetFlags extends GroupFlags {
@@ -77,6 +78,7 @@ async function commit(
 
 async function planFromOptions(kafka: Kafka, flags: ResetFlags, groups: SelectedGroups): Promise<Plans> {
   const target = targetOf(flags, Date.now());
+  confirmTime('--to-datetime', flags.toDatetime, 'changes');
   if ((flags.allTopics === true) === flags.topic.length > 0) throw new Error('specify either --topic or --all-topics');
   const partitions = flags.allTopics === true ? undefined : await partitionsOf(kafka, flags.topic);
   return await planOffsetReset(kafka.admin, { ...groups, target, partitions });
@@ -84,7 +86,7 @@ async function planFromOptions(kafka: Kafka, flags: ResetFlags, groups: Selected
 
 /** Plans the offsets in a CSV file. Like `--to-offset`, it clamps each of them to the available range. */
 async function planFromFile({ admin }: Kafka, path: string, { kind, groupIds }: SelectedGroups): Promise<Plans> {
-  const lines = parseOffsetsCsv(readFileSync(path, 'utf8'), path);
+  const lines = parseOffsetsCsv(readTextFile(path), path, groupIds);
   if (groupIds.length > 1 && lines.some(({ group }) => group === undefined)) {
     throw new Error(`${path}: to reset several groups, every line must be group,topic,partition,offset`);
   }
@@ -146,40 +148,6 @@ function print(rows: readonly ResetRow[], flags: ResetFlags): void {
   if (flags.execute !== true) printLines(['', 'Dry run: no offsets were changed. Add --execute to commit them.']);
 }
 
-interface CsvOffset extends TopicPartition {
-  /** Undefined if the line does not name a group. */
-  readonly group: string | undefined;
-  readonly offset: number;
-}
-
-/**
- * The CSV format of `reset-offsets --export` and `--from-file`. As in kafka-consumer-groups, a line is
- * `topic,partition,offset` for a single group, and `group,topic,partition,offset` for several groups.
- */
-function csvLine({ group, topic, partition, offset }: CsvOffset): string {
-  const line = `${topic},${partition},${offset}`;
-  if (group === undefined) return line;
-  return `${/[",]/.test(group) ? `"${group.replaceAll('"', '""')}"` : group},${line}`;
-}
-
-const linePattern = /^(?:(?:"((?:[^"]|"")*)"|([^",]+)),)?("?)([\w.-]+)\3,(\d+),(\d+)$/;
-
-/** Parses the content of a file. `path` is used in error messages. */
-function parseOffsetsCsv(text: string, path: string): CsvOffset[] {
-  return text.split('\n').flatMap((untrimmed, index) => {
-    const line = untrimmed.trim();
-    if (line === '') return [];
-    const match = linePattern.exec(line);
-    if (match === null) {
-      throw new Error(`${path}:${index + 1}: invalid line "${line}": expected [group,]topic,partition,offset`);
-    }
-    const [, quoted, plain, , topic = '', partition, offset] = match;
-    return [
-      { group: quoted?.replaceAll('""', '"') ?? plain, topic, partition: Number(partition), offset: Number(offset) },
-    ];
-  });
-}
-
 const time = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2}(\.\d{1,3})?)?(Z|[+-]\d{2}:?\d{2})?$/;
 const duration = /^(-)?P(?:(\d+)D)?(?:T(?=\d)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/;
 
@@ -192,7 +160,7 @@ export function timeMs(text: string): number {
   const zone = match?.[3];
   const parsed = match === null ? NaN : parseDate(zone === undefined ? `${text}Z` : text);
   if (Number.isNaN(parsed))
-    throw new Error(`invalid --to-datetime "${text}": expected a valid time such as 2026-11-29T12:00:00.000`);
+    throw new Error(`invalid --to-datetime "${text}": expected a valid time such as 2026-11-29T12:00Z`);
   return parsed;
 }
 

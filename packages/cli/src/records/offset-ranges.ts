@@ -11,7 +11,7 @@ import type { TopicPartition } from '@tidelog/base';
 import { durationMs } from '@tidelog/base/units';
 import { partitionsOfTopic } from '@tidelog/operations';
 import { Option } from 'commander';
-import { parseDate } from '../support/dates.ts';
+import { confirmTime, parseDate, type TimeUse } from '../support/dates.ts';
 
 export interface RangeFlags {
   readonly from: string;
@@ -41,6 +41,11 @@ export const isOffset = (text: string): boolean => /^-?\d+$/.test(text);
 /** Returns a timestamp or an age as a time in milliseconds since the epoch, or NaN if the text is neither. */
 function timeOf(text: string, now: number): number {
   return Number.isNaN(durationMs(text)) ? parseDate(text) : now - durationMs(text);
+}
+
+export function confirmRange({ from, until }: RangeFlags, use: TimeUse): void {
+  confirmTime('--from', from, use);
+  confirmTime('--until', until, use);
 }
 
 export function startAt(text: string): StartPosition {

@@ -1,7 +1,7 @@
 /** The options with which `backup restore`, `restore-topic` and `verify` choose a checkpoint of the backup. */
 import { durationMs } from '@tidelog/base/units';
 import { InvalidArgumentError, type Command } from 'commander';
-import { parseDate } from './dates.ts';
+import { confirmTime, parseDate, type TimeUse } from './dates.ts';
 
 const maxClockSkewMs = 60_000;
 
@@ -11,14 +11,17 @@ export interface CheckpointFlags {
   readonly newest?: boolean;
 }
 
-export function withCheckpointOptions(command: Command): Command {
+export function withCheckpointOptions(command: Command, use: TimeUse): Command {
   return command
-    .option('--at <time>', 'use the backup as of a time such as 2026-03-01T14:05:00Z, or an age such as 30m', pastTime)
+    .option('--at <time>', 'use the backup as of a time such as 2026-03-01T14:05:00Z, or an age such as 30m', (text) =>
+      pastTime(text, use),
+    )
     .option('--newest', 'also accept a partial checkpoint, which is newer but may split transactions or skip work');
 }
 
 /** A future time is rejected, because a wrong time zone would otherwise select the state after the mistake. */
-function pastTime(text: string): number {
+function pastTime(text: string, use: TimeUse): number {
+  confirmTime('--at', text, use);
   const ageMs = durationMs(text);
   const time = Number.isNaN(ageMs) ? parseDate(text) : Date.now() - ageMs;
   if (!(time >= 0))

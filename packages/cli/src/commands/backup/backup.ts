@@ -44,7 +44,7 @@ export function addBackup(program: Command): void {
     .action(
       async (flags: CommonFlags) => await (await import('../../doctor/remote-status.ts')).showRemoteStatus(flags),
     );
-  withCheckpointOptions(withBucketOptions(backup.command('verify')))
+  withCheckpointOptions(withBucketOptions(backup.command('verify')), 'reads')
     .description('check that the backup can be restored')
     .option('--quick', 'do not read the records of older segments, only check that their objects exist')
     .addHelpText('after', verifyHelp)

@@ -21,7 +21,7 @@ Examples:
   docker compose run --rm broker-1 tidelog backup restore -c /etc/kafka/kafka.properties`;
 
 export function addRestore(backup: Command): void {
-  withCheckpointOptions(backup.command('restore'))
+  withCheckpointOptions(backup.command('restore'), 'changes')
     .description('rebuild a cluster from its backup in remote.storage.url')
     .option('-c, --config <file>', "the node's server.properties file; KAFKA_* variables take precedence")
     .option('--override <key=value>', 'set a configuration key (repeatable)', collect, [])
@@ -46,7 +46,7 @@ Examples:
   tidelog backup restore-topic orders --at 2026-03-01T14:05:00Z --as orders-old`;
 
 export function addRestoreTopic(backup: Command): void {
-  withCheckpointOptions(withCommonOptions(backup.command('restore-topic')))
+  withCheckpointOptions(withCommonOptions(backup.command('restore-topic')), 'changes')
     .description('restore one topic into a running cluster')
     .argument('[topic]', 'topic name')
     .option('--topic <name>', 'topic name (alternative to the argument)')

@@ -9,7 +9,7 @@ import type { Command } from 'commander';
 import { findPartitions } from '../../groups/topic-specs.ts';
 import { explainLostBroker, isDisconnection, noRetry } from '../../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
-import { parseDate } from '../../support/dates.ts';
+import { confirmTime, parseDate } from '../../support/dates.ts';
 import { printFailures, printJson } from '../../support/output.ts';
 import { isTopicPattern, partitionMatcher, topicMatcher } from '../../support/topic-patterns.ts';
 
@@ -51,6 +51,7 @@ export function addOffsets(topics: Command): void {
 
 async function show(names: readonly string[], flags: OffsetsFlags): Promise<void> {
   const spec = specOf(flags.time);
+  confirmTime('--time', flags.time, 'reads');
   await withClient(flags, async (kafka) => {
     const partitions = await selectPartitions(kafka, [...names, ...flags.topic], flags);
     const specs = nestPartitions(partitions, () => spec);
