@@ -1,4 +1,6 @@
 import { buildBatch, ProtocolError } from '@tidelog/protocol';
+import { CronExpressionParser } from 'cron-parser';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Decision, ScheduleValue } from './queue-records.ts';
 import { scheduleBytesOf, Schedules, type Definition, type Schedule, type Wait } from './schedules.ts';
@@ -171,4 +173,66 @@ test.each([
   expect(scheduleBytesOf({ ...hourly, ...times, clientId: 'app' })).toBe(
     kibibytes * 1024 + template.length + 2 * 'User:aapp'.length,
   );
+});
+
+/** Returns a schedule's occurrences after `from`, up to `to`. */
+function occurrences(cron: string, timeZone: string, from: number, to: number): number[] {
+  const schedules = new Schedules();
+  schedules.declare({ ...hourly, cron, timeZone }, at(from));
+  const times: number[] = [];
+  while (schedules.nextAt <= to) {
+    times.push(schedules.nextAt);
+    fireDue(schedules, schedules.nextAt, () => false);
+  }
+  return times;
+}
+
+test.for([
+  ['30 1,13 * * *', 'America/New_York', '2027-11-07', ['05:30', '18:30']],
+  ['30 2,14 * * *', 'Europe/Berlin', '2027-03-28', ['01:00', '12:30']],
+  ['*/30 1 * * *', 'America/New_York', '2027-11-07', ['05:00', '05:30']],
+  ['30 23 * * *', 'America/Nuuk', '2027-03-28', ['01:00']],
+] as const)('"%s" in %s runs once for each of its times on %s', ([cron, timeZone, day, times]) => {
+  const from = Date.parse(day);
+  const expected = times.map((time) => Date.parse(`${day}T${time}Z`));
+  expect(occurrences(cron, timeZone, from, from + 23 * hourMs)).toEqual(expected);
+});
+
+test("around a change of the clocks, generated schedules have cron-parser's occurrences", async () => {
+  const changes = fc.constantFrom(
+    ['America/New_York', '2027-03-14T07:00Z'],
+    ['America/New_York', '2027-11-07T06:00Z'],
+    ['Europe/Berlin', '2027-03-28T01:00Z'],
+    ['Europe/Berlin', '2027-10-31T01:00Z'],
+    ['Europe/London', '2027-10-31T01:00Z'],
+    ['Australia/Sydney', '2027-04-03T16:00Z'],
+    ['Australia/Sydney', '2027-10-02T16:00Z'],
+    ['America/Santiago', '2027-04-04T03:00Z'],
+    ['America/Santiago', '2027-09-05T04:00Z'],
+    ['Asia/Kolkata', '2027-03-28T01:00Z'],
+  );
+  const list = (values: readonly number[]): fc.Arbitrary<string> =>
+    fc.subarray([...values], { minLength: 1 }).map(String);
+  const minutes = fc.oneof(list([0, 15, 59]), fc.constant('*/30'));
+  const hours = fc.oneof(list([0, 1, 2, 3, 13, 23]), fc.constantFrom('*', '0-23', '*/2', '1-3'));
+  const property = fc.property(changes, minutes, hours, ([tz, change], minute, hour) => {
+    const cron = `${minute} ${hour} * * *`;
+    const changeAt = Date.parse(change);
+    const from = changeAt - 5 * hourMs;
+    const to = changeAt + 5 * hourMs;
+    const parsed = CronExpressionParser.parse(cron, { tz, currentDate: from, endDate: to });
+    const expected = Array.from(parsed, (date) => date.getTime());
+    const actual = occurrences(cron, tz, from, to);
+    // cron-parser moves each skipped time by an hour. We run once for them, when the clocks change.
+    const isAfterGap = (time: number): boolean => time >= changeAt && time < changeAt + hourMs;
+    const format = new Intl.DateTimeFormat('en', { timeZone: tz, hour: 'numeric', hourCycle: 'h23' });
+    const skipped = (Number(format.format(changeAt - 1)) + 1) % 24;
+    const hasGap = Number(format.format(changeAt)) === (skipped + 1) % 24;
+    const { values } = parsed.fields.hour;
+    const isMoved = hasGap && values.length < 24 && values.some((one) => one === skipped);
+    const compared = (times: number[]): number[] => times.filter((time) => !isMoved || !isAfterGap(time));
+    expect(compared(actual)).toEqual(compared(expected));
+    expect(!isMoved || actual.includes(changeAt)).toBe(true);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });
