@@ -67,6 +67,19 @@ describe('compatibility', () => {
     expect(await call('POST /subjects/s/versions', json)).toMatchObject({ version: 2, schemaType: 'JSON' });
   });
 
+  test('the error names the lenient policy if that would allow the change', async () => {
+    const { call } = startRegistry();
+    const closed = (properties: object): object => {
+      const object = { type: 'object', properties, additionalProperties: false };
+      return { schemaType: 'JSON', schema: JSON.stringify({ anyOf: [object, { type: 'null' }] }) };
+    };
+    await call('POST /subjects/s/versions', closed({ note: { type: 'string' } }));
+    expect(await call('POST /subjects/s/versions', closed({}))).toEqual(error(40901, 'LENIENT'));
+    const changed = await call('POST /subjects/s/versions', closed({ note: { type: 'number' } }));
+    expect(changed).toEqual(error(40901));
+    expect(changed).not.toEqual(error(40901, 'LENIENT'));
+  });
+
   test('only versions of the same compatibility group are compared', async () => {
     const { call } = startRegistry();
     const major = (value: string): object => ({ metadata: { properties: { major: value } } });

@@ -77,14 +77,34 @@ export const schemaJobs = {
       const { previousName, isBackward, isForward, isLenient } = comparison;
       const candidate = { name: 'the new schema', schema: format.parse(comparison.candidate, new StepBudget()) };
       const previous = { name: previousName, schema: format.parse(comparison.previous, new StepBudget()) };
-      const check = (reader: typeof candidate, writer: typeof candidate): string[] =>
-        format.compare(reader.schema, writer.schema, { budget, isLenient }).map(({ type, path, description }) => {
+      const check = (reader: typeof candidate, writer: typeof candidate, policy: Policy): string[] =>
+        format.compare(reader.schema, writer.schema, { budget, ...policy }).map(({ type, path, description }) => {
           return `${type} at ${path} (reader: ${reader.name}, writer: ${writer.name}): ${description}`;
         });
-      const messages = [isBackward ? check(candidate, previous) : [], isForward ? check(previous, candidate) : []];
-      return messages.flat().slice(0, maxMessages).map(shorten);
+      const checkBoth = (policy: Policy): string[] => [
+        ...(isBackward ? check(candidate, previous, policy) : []),
+        ...(isForward ? check(previous, candidate, policy) : []),
+      ];
+      const [first, ...others] = checkBoth({ isLenient }).slice(0, maxMessages).map(shorten);
+      if (first === undefined) return [];
+      const needsHint = type === 'JSON' && !isLenient && !first.includes('LENIENT');
+      return [needsHint && isLenientlyCompatible(checkBoth) ? `${first} ${lenientHint}` : first, ...others];
     }),
 };
+
+type Policy = Pick<Comparison, 'isLenient'>;
+
+const lenientHint = 'This change is allowed if compatibilityPolicy is LENIENT.';
+
+function isLenientlyCompatible(check: (policy: Policy) => readonly string[]): boolean {
+  try {
+    return check({ isLenient: true }).length === 0;
+  } catch (error) {
+    // The second comparison has used up the budget. The result of the first one stands.
+    if (error instanceof InvalidSchemaError) return false;
+    throw error;
+  }
+}
 
 export type SchemaJobs = typeof schemaJobs;
 

@@ -172,3 +172,23 @@ test('a pattern in the metadata is registered', async () => {
   for (const validator of [email, email.max(50), email.describe('An address'), email.optional()])
     expect(await registered(validator)).toMatchObject({ format: 'email', pattern: '^a' });
 });
+
+test.for([
+  [String.raw`^[\w-.]+$`, 'a-1.b', 'a,b'],
+  [String.raw`^[.-\d]+$`, '1-.', '/'],
+  [String.raw`^[a-z]+\-\d{2}\_\ \@$`, 'a-12_ @', 'a-1_ @'],
+  [String.raw`^[\p{L}\:\\-]+\:$`, 'é\\-:', '1:'],
+  ['^{[a-z]+}]$', '{a}]', 'a'],
+  [String.raw`\Aa\z`, 'a', 'Aaz'],
+  ['(?i)^a|^b', 'B', 'c'],
+] as const)('the pattern %s can be used, although the u flag rejects it', ([pattern, good, bad]) => {
+  const references = [{ name: 'code.json', schema: JSON.stringify({ pattern }) }];
+  const properties = { own: { pattern }, referenced: { $ref: 'code.json' }, data: { const: { pattern } } };
+  const schema = { properties, patternProperties: { [pattern]: {} }, additionalProperties: false };
+  const codec = jsonCodec(JSON.stringify(schema), references);
+  expect(() =>
+    codec.encode(JSON.stringify({ own: good, referenced: good, data: { pattern }, [good]: 1 })),
+  ).not.toThrow();
+  for (const value of [{ own: bad }, { referenced: bad }, { [bad]: 1 }])
+    expect(() => codec.encode(JSON.stringify(value))).toThrow('does not match the schema');
+});

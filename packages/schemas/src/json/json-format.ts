@@ -16,6 +16,7 @@ import {
 } from '@tidelog/client/serde';
 import { fetchReferences, type NamedSchema, type RegistryClient } from '../registry-client.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
+import { adaptPatterns } from './patterns.ts';
 
 /** A validator that implements both Standard Schema and Standard JSON Schema, such as a Zod or ArkType schema. */
 export type JsonValidator<T, Input = T> = StandardSchema<T, Input> & {
@@ -105,5 +106,8 @@ function createValidator(root: JsonSchema, references: readonly NamedSchema[]): 
   const validator = new Validator(root, draft as SchemaDraft);
   for (const { name, schema } of references)
     validator.addSchema(JSON.parse(schema) as JsonSchema, URL.parse(name, root.$id)?.href ?? name);
+  // The validator's index of all subschemas is private, but no public function tells them from data such as `enum`.
+  const subschemas = Object.values(Reflect.get(validator, 'lookup') as Record<string, JsonSchema | boolean>);
+  for (const subschema of subschemas) if (typeof subschema === 'object') adaptPatterns(subschema);
   return validator;
 }
