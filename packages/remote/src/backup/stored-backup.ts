@@ -109,13 +109,18 @@ async function listBackup(bucket: Bucket, listed?: readonly CheckpointName[]): P
   const all = listed ?? (await listCheckpoints(bucket));
   if (all.length > 0) return all;
   const other = (await bucket.list('')).objects.find(
-    ({ key }) => !key.startsWith(dryRunsPrefix) && parseKey(key)?.kind !== 'generation',
+    ({ key }) => !isFolderMarker(key) && !key.startsWith(dryRunsPrefix) && parseKey(key)?.kind !== 'generation',
   );
   if (other === undefined) return [];
   throw new NoCheckpointError(
     `the prefix has objects such as ${other.key}, but no checkpoint. Check remote.storage.url. If it is correct, ` +
       'the checkpoints are missing, or another version of Tidelog has written the backup in an unknown format',
   );
+}
+
+/** A web console creates an empty object for a folder. That of the prefix itself has the empty key. */
+function isFolderMarker(key: string): boolean {
+  return key === '' || key.endsWith('/');
 }
 
 /** Returns the first of the checkpoints that is neither missing nor corrupt. Adds the faults to `skipped`. */

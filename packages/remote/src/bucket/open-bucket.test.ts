@@ -16,7 +16,7 @@ async function openSilent() {
   return { world, store, bucket: await openBucket(world, { url: 's3://replaced' }) };
 }
 
-test.each(['backups', 'gs://backups', 'file:relative', 's3://key:secret@backups/prod'])(
+test.each(['backups', 'gs://backups', 'file:relative', 's3://key:secret@backups/prod', 's3://fast--use1-az4--x-s3'])(
   '%s is rejected',
   async (url) => {
     await expect(openBucket(new TestWorld(), { url })).rejects.toThrow(

@@ -104,6 +104,9 @@ async function openStore(world: World, settings: BucketSettings): Promise<Bucket
   }
   const [, bucket, path = ''] = /^s3:\/\/([\w.-]+)(?:\/([^?#]*))?$/.exec(url) ?? [];
   if (bucket === undefined) throw invalid('remote.storage.url', 's3://<bucket>/<prefix> or file:///<absolute path>');
+  // AWS reserves this suffix for directory buckets.
+  if (bucket.endsWith('--x-s3'))
+    throw invalid('remote.storage.url', 'a general purpose bucket, because a directory bucket cannot list from a key');
   if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint) && URL.canParse(endpoint))) {
     throw invalid('remote.storage.endpoint', 'http://<host>:<port> or https://<host>');
   }

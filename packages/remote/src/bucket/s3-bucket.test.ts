@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Chunks, createNodeWorld, silentLogger } from '@tidelog/base';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { readBackup } from '../backup/stored-backup.ts';
 import { checkBucket, openBucket, type BucketSettings } from './open-bucket.ts';
 
 const world = createNodeWorld();
@@ -121,6 +122,26 @@ test('the listing of a store that ignores the key order is completed and sorted'
   });
   const { objects, hasMore } = await bucket.list('', { after: 'a' });
   expect([objects.map(({ key }) => key), hasMore]).toEqual([['b', 'c', 'd'], false]);
+});
+
+test("a prefix that has only a web console's folder has no backup", async () => {
+  const { bucket } = await openScripted(({ url = '' }, response) => {
+    const isWholePrefix = new URL(url, 'http://store').searchParams.get('prefix') === 'prod/eu/';
+    const objects = isWholePrefix ? '<Contents><Key>prod/eu/</Key></Contents>' : '';
+    response.end(`<ListBucketResult>${objects}<IsTruncated>false</IsTruncated></ListBucketResult>`);
+  });
+  expect(await readBackup(bucket)).toBeUndefined();
+});
+
+test('the request after an empty page has only the continuation token, as S3Proxy requires', async () => {
+  const { bucket } = await openScripted(({ url = '' }, response) => {
+    const isFirst = !url.includes('continuation-token');
+    if (!isFirst && url.includes('start-after')) return fail(response, 400, 'InvalidArgument');
+    const objects = isFirst ? '' : '<Contents><Key>prod/eu/b</Key></Contents>';
+    const rest = `<IsTruncated>${isFirst}</IsTruncated><NextContinuationToken>next</NextContinuationToken>`;
+    response.end(`<ListBucketResult>${objects}${rest}</ListBucketResult>`);
+  });
+  expect((await bucket.list('', { after: 'a' })).objects).toEqual([{ key: 'b', size: 0 }]);
 });
 
 test.each([

@@ -13,6 +13,7 @@ import {
   ListObjectsV2Command,
   PutObjectCommand,
   S3Client,
+  type ListObjectsV2CommandInput,
   type PutObjectCommandInput,
   type PutObjectCommandOutput,
   type S3ClientConfig,
@@ -190,11 +191,15 @@ export class S3Bucket implements Bucket {
   async #listPages(prefix: string, options: ListOptions & { readonly minObjects?: number }): Promise<ObjectPage> {
     const { after, signal, onProgress, minObjects = 1 } = options;
     const { bucket: Bucket, prefix: root, pageSize: MaxKeys = 1000 } = this.#options;
-    const query = { Bucket, MaxKeys, Prefix: root + prefix, StartAfter: after ? root + after : undefined };
+    const query = { Bucket, MaxKeys, Prefix: root + prefix };
+    const StartAfter = after ? root + after : undefined;
     const sizes = new Map<string, number>();
     let ContinuationToken: string | undefined;
     do {
-      const page = await this.#client.send(new ListObjectsV2Command({ ...query, ContinuationToken }), abortOn(signal));
+      // S3Proxy rejects a request that has both.
+      const start: Pick<ListObjectsV2CommandInput, 'StartAfter' | 'ContinuationToken'> =
+        ContinuationToken === undefined ? { StartAfter } : { ContinuationToken };
+      const page = await this.#client.send(new ListObjectsV2Command({ ...query, ...start }), abortOn(signal));
       onProgress?.();
       for (const { Key = '', Size = 0 } of page.Contents ?? []) sizes.set(Key.slice(root.length), Size);
       ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
