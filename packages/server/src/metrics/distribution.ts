@@ -19,8 +19,8 @@ const smallest = 2 ** -10;
 const bucketCount = 38 * bucketsPerOctave + 1;
 const windowMs: Millis = 60_000;
 
-/** The `quantile` label values that JMX exporter rules produce for Kafka's percentiles. */
-export const quantiles = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
+/** Kafka's percentiles, spelled as Prometheus 3 stores a `quantile` label, so that a query finds what was scraped. */
+export const quantiles = ['0.5', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
 
 export class Distribution implements Histogram {
   #count = 0;

@@ -35,7 +35,7 @@ test('counters, gauges and histograms are rendered in the Prometheus text format
   const text = await scrape(metrics);
   expect(text).toContain('# HELP bytes_total Bytes.\n# TYPE bytes_total counter\nbytes_total{topic="a\\"b"} 5\n');
   expect(text).toContain('partitions 3');
-  expect(text).toContain('# TYPE wait_ms summary\nwait_ms{request="Fetch",quantile="0.50"} 1.');
+  expect(text).toContain('# TYPE wait_ms summary\nwait_ms{request="Fetch",quantile="0.5"} 1.');
   expect(text).toContain('wait_ms_sum{request="Fetch"} 1.5\nwait_ms_count{request="Fetch"} 1\n');
   expect(text).toContain('process_cpu_seconds_total');
   expect(text).not.toContain('nodejs_eventloop_lag');
