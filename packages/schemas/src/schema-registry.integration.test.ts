@@ -437,6 +437,7 @@ test('a table needs keyBy for registry keys, finds the rows of every schema ID a
     ({ type: 'record', name: 'Key', doc, fields: [{ name: 'id', type }] }) as const;
   const value = nullable(string);
   const producer = kafka.producer();
+  await kafka.admin.alterConfig({ topic: 'customers' }, { 'cleanup.policy': 'compact' });
   const before = topic('customers', { key: registry.avro(customers('int', 'owner')), value });
   const after = topic('customers', { key: registry.avro(customers('long', 'owner')), value });
   for (const id of [1, 2, 3]) await producer.send(before, { key: { id }, value: 'old' });

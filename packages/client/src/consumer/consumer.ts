@@ -293,7 +293,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
    * @throws {KafkaError} `INVALID_ARGUMENT` unless the consumer has exactly one topic, and the changelog has the same
    *   partition count and cleanup.policy=compact; `STATE_TOO_LARGE` above `maxBytes`; `STATE_LOST` if the changelog
    *   does not match the group's offsets, either topic was truncated or recreated, or partitions were added to the
-   *   input; or an error of `transform` without state.
+   *   input; `OFFSET_OUT_OF_RANGE` if unread input was deleted, unless `outOfRange` is `'reset'`; or an error of
+   *   `transform` without state.
    * @example
    * ```ts
    * const counts = topic('counts', { key: string, value: double });
@@ -353,6 +354,7 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
       failed: new WeakSet(),
     };
     this.#stores = stores;
+    if (stores !== undefined) this.#runtime.onStatefulTransform();
     try {
       await this.#transform({ ...common, handler: handler as Transform<M>['handler'] }, { ...options, maxWaitMs });
     } catch (error) {

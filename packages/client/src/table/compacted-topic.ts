@@ -36,6 +36,25 @@ export async function topicConfig(
   return config?.entries[key]?.value ?? undefined;
 }
 
+/** Rejects a topic whose retention deletes keys, unless `compact,delete` asks for that. */
+export async function checkKeepsKeys(cluster: Cluster, topic: string, signal: AbortSignal): Promise<void> {
+  await cluster.topicMetadata(topic, { signal });
+  const keys = ['cleanup.policy', 'retention.ms', 'retention.bytes'];
+  const [config] = await describeConfigs(cluster, [{ topic }], { keys, signal }).catch((error: unknown) => {
+    // A table does not require DescribeConfigs.
+    if (hasCode(error, 'TOPIC_AUTHORIZATION_FAILED')) return [];
+    throw error;
+  });
+  const [policy = '', ...limits] = keys.map((key) => config?.entries[key]?.value ?? undefined);
+  if (!policy.includes('delete') || policy.includes('compact') || limits.every((limit) => Number(limit) < 0)) return;
+  throw new KafkaError(
+    'INVALID_ARGUMENT',
+    `Topic ${topic} has cleanup.policy=${policy}, so retention would delete the table's keys. ` +
+      `Run "tidelog configs alter --topic ${topic} --add-config cleanup.policy=compact". ` +
+      'To let keys expire, set compact,delete instead',
+  );
+}
+
 /** Throws INVALID_ARGUMENT unless a JavaScript caller has passed the result of `topic()`. */
 export function checkTypedTopic(what: string, topic: AnyTypedTopic): void {
   if (typeof (topic as Partial<AnyTypedTopic> | null)?.name === 'string') return;

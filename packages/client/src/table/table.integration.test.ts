@@ -23,12 +23,15 @@ const shared = shareCluster({ brokers: 1, settings: { 'transaction.state.log.num
 
 const compact = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' };
 
+/** Keeps all keys, without the compaction that would remove the records that a test counts on. */
+const unlimited = { 'retention.ms': '-1' };
+
 const numbers = (name: string) => topic(name, { key: string, value: double });
 const client = (options: Partial<KafkaOptions> = {}): Kafka =>
   new Kafka({ brokers: shared.servers.bootstrap, logger: silentLogger, ...options });
 
 async function create(name: string, values: Record<string, number> = {}, config: Record<string, string> = {}) {
-  await shared.kafka.admin.createTopics({ [name]: { config } });
+  await shared.kafka.admin.createTopics({ [name]: { config: { ...unlimited, ...config } } });
   await write(name, values);
   return numbers(name);
 }
@@ -128,7 +131,7 @@ describe('reading and writing', () => {
   test('a key in two partitions has the same value in a live table and after a load, whatever the clocks', async () => {
     const moved = numbers('moved');
     await using kafka = client();
-    await kafka.admin.createTopics({ moved: { partitions: 2 } });
+    await kafka.admin.createTopics({ moved: { partitions: 2, config: unlimited } });
     const live = await kafka.table(moved);
     const mirror = new Map<string, number | undefined>();
     live.onChange(({ key, value }) => (value === undefined ? mirror.delete(key) : mirror.set(key, value)));
@@ -158,7 +161,7 @@ describe('reading and writing', () => {
 
   test('delete never uncovers a hidden value, and stays ordered before a later set', async () => {
     await using kafka = client();
-    await kafka.admin.createTopics({ covered: { partitions: 2 } });
+    await kafka.admin.createTopics({ covered: { partitions: 2, config: unlimited } });
     for (const partition of [0, 1]) await write('covered', { a: partition, b: partition }, partition);
     const table = await kafka.table(numbers('covered'));
     const changes: unknown[] = [];
@@ -186,7 +189,7 @@ describe('reading and writing', () => {
   test.for([0, 1])('a value in partition %i and a tombstone in the other one cause a warning', async (partition) => {
     const name = `split-${partition}`;
     await using kafka = client();
-    await kafka.admin.createTopics({ [name]: { partitions: 2 } });
+    await kafka.admin.createTopics({ [name]: { partitions: 2, config: unlimited } });
     await write(name, { a: 1 }, partition);
     const live = await kafka.table(numbers(name));
     expect(live.health().warnings).toEqual([]);
@@ -380,7 +383,7 @@ describe('reloading', () => {
     skip(isApacheKafka(shared));
     await using servers = await createCluster({ brokers: 3 });
     await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
-    await kafka.admin.createTopics({ moved: { assignment: [[1, 2, 3]] } });
+    await kafka.admin.createTopics({ moved: { assignment: [[1, 2, 3]], config: unlimited } });
     const table = await kafka.table(numbers('moved'));
     using fetches = holdRequests(kafka, 'Fetch');
     await fetches.first;
@@ -398,7 +401,7 @@ describe('reloading', () => {
     await using servers = await createCluster({ brokers: 3 });
     await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
     const [leader = 0, follower = 0] = [1, 2, 3].filter((id) => id !== servers.controllerId);
-    const config = { 'min.insync.replicas': 1, 'unclean.leader.election.enable': true };
+    const config = { ...unlimited, 'min.insync.replicas': 1, 'unclean.leader.election.enable': true };
     await kafka.admin.createTopics({ lost: { assignment: [[leader, follower]], config } });
     const table = await kafka.table(numbers('lost'));
     await table.set('kept', 1);
@@ -526,7 +529,7 @@ describe('bad input', () => {
   });
 
   test('maxBytes counts the hidden values of a key that is in several partitions', async () => {
-    await shared.kafka.admin.createTopics({ hidden: { partitions: 2 } });
+    await shared.kafka.admin.createTopics({ hidden: { partitions: 2, config: unlimited } });
     await Promise.all([0, 1].map((partition) => write('hidden', { a: 1 }, partition)));
     await expect(shared.kafka.table(numbers('hidden'), { maxBytes: 1 + 8 + 128 })).rejects.toThrow('273 bytes');
   });
@@ -564,4 +567,26 @@ test('a keyBy that throws is reported with the table and the key', async () => {
     message: expect.stringContaining(`keyBy of table ${rows.name} failed for the key 'seven'`),
     cause: expect.any(SyntaxError),
   });
+});
+
+test('a table rejects a topic whose retention deletes keys, unless it is also compacted', async () => {
+  await using kafka = client();
+  await kafka.admin.createTopics({
+    timed: {},
+    sized: { config: { ...unlimited, 'retention.bytes': 1e9 } },
+    expiring: { config: { 'cleanup.policy': 'compact,delete' } },
+  });
+  for (const name of ['timed', 'sized']) {
+    const fix = `"tidelog configs alter --topic ${name} --add-config cleanup.policy=compact"`;
+    await expect(kafka.table(numbers(name), { create: true })).rejects.toThrow(fix);
+  }
+  expect((await kafka.table(numbers('expiring'))).size).toBe(0);
+});
+
+test('a table needs no permission to describe the configuration', async () => {
+  await using servers = await createCluster({ topics: { secret: {} } });
+  await using kafka = new Kafka(servers.bootstrap);
+  const denial = servers.intercept({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  expect((await kafka.table(numbers('secret'))).size).toBe(0);
+  expect(denial.requests).toHaveLength(1);
 });

@@ -93,7 +93,7 @@ test(
     create user debezium superuser password 'secret';
     create table customers (id bigint primary key, name text);
     insert into customers select 1234567890123456700 + n, 'name ' || n from generate_series(1, 100) n`);
-    await operator.run('tidelog topics create shop.public.customers --partitions 3');
+    await operator.run('tidelog topics create shop.public.customers --partitions 3 --config cleanup.policy=compact');
     using _debezium = startDebezium(operator, cluster.bootstrap, port);
     await using kafka = new Kafka(cluster.bootstrap);
     const { cdc, customers } = await runExample(kafka);

@@ -469,16 +469,21 @@ describe('restoring', () => {
     expect(await counts()).toEqual({ a: 2 });
   });
 
-  test('unprocessed input that was deleted is skipped, or is an error with the outOfRange option', async () => {
-    const { send, counts, worker, drain } = await counting('outrun');
+  test('unprocessed input that was deleted is an error, unless outOfRange is reset', async () => {
+    const { send, counts, worker } = await counting('outrun');
+    const drain = async (options: Parameters<typeof worker>[1] = {}): Promise<void> => {
+      const { kafka, run } = worker('worker', { partitions: [0], stopAtEnd: true, ...options });
+      await run().finally(() => kafka.close());
+    };
     await send('a');
     await drain();
     await send('bc');
     await shared.kafka.admin.deleteRecords({ outrun: { 0: 2 } });
-    const { kafka, run } = worker('worker', { partitions: [0], stopAtEnd: true, outOfRange: 'error' });
-    await expect(run()).rejects.toMatchObject({ code: 'OFFSET_OUT_OF_RANGE' });
-    await kafka.close();
-    await drain();
+    for (const options of [{}, { from: 'latest' }, { outOfRange: 'error' }, {}] as const) {
+      const message = expect.stringContaining("Reset the group's offsets, or set outOfRange to 'reset'") as string;
+      await expect(drain(options)).rejects.toMatchObject({ code: 'OFFSET_OUT_OF_RANGE', message });
+    }
+    await drain({ outOfRange: 'reset' });
     expect(await counts()).toEqual({ a: 1, c: 1 });
   });
 
