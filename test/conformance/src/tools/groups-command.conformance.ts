@@ -147,7 +147,7 @@ test.each([
     [3, 3, 3],
   ],
   [
-    ['--all-topics', '--to-datetime', '1970-01-01T00:16:40.030'],
+    ['--all-topics', '--to-datetime', '1970-01-01T00:16:40.030Z'],
     [10, 10, 10],
   ],
 ])('reset-offsets %s --execute', async (how, expected) => {
