@@ -52,7 +52,7 @@ export const topicSpecs = {
     synonyms: [synonym('log.segment.delete.delay.ms')],
     doc: 'Delay before the files of a deleted segment are removed from disk.',
   }),
-  'flush.before.ack': boolean(false, {
+  'flush.before.ack': boolean(true, {
     synonyms: [synonym('log.flush.before.ack')],
     doc: 'Whether records are flushed to disk (fsync) before they are acknowledged.',
   }),

@@ -13,7 +13,6 @@ const dataDirectory = '/data';
 
 const settings = {
   ...replicationSettings(brokerIds.length),
-  'log.flush.before.ack': true,
   // A visitor should wait seconds for a rebalance or a cleanup, not minutes.
   'group.consumer.heartbeat.interval.ms': 1000,
   'group.consumer.min.heartbeat.interval.ms': 1000,

@@ -70,8 +70,10 @@ test('a truncation that is still pending when the follower becomes leader is can
   await elect(2, [2]);
   await until(() => truncateTo.mock.calls.length > 0, 'the truncation to be requested');
   await elect(1, [1]);
-  await write(1, 'c');
+  const written = write(1, 'c');
+  await until(() => log.logEndOffset === 3, 'the append');
   sync.resolve();
+  await written;
   await truncateTo.mock.results[0]?.value;
   expect(await contentOf(1)).toEqual(['0:a', '1:b', '2:c']);
 });

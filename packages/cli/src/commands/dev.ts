@@ -52,7 +52,7 @@ export function addDev(program: Command): void {
       'also listen on all interfaces, for containers that reach this machine as <host>',
     )
     .option('--data <directory>', 'data directory', 'data')
-    .option('--ephemeral', 'store data in a temporary directory that is deleted on exit')
+    .option('--ephemeral', 'store data in a temporary directory that is deleted on exit, without fsync')
     .option(
       '--topic <name[:partitions[:replicas[:policy]]]>',
       'create a topic if it is missing (repeatable)',
@@ -95,6 +95,7 @@ async function runCluster(flags: DevFlags, data: string): Promise<void> {
       clusterId,
       advertisedHost: flags.advertisedHost,
       topics: flags.topic,
+      isEphemeral: flags.ephemeral,
       overrides: flags.override,
       onLine,
     });

@@ -26,19 +26,7 @@ export function withImpliedSettings(texts: Properties): Properties {
   const older = texts.get('broker.id');
   const named = older === undefined ? texts : new Map([['node.id', older], ...texts]);
   const complete = isSingleNode(texts) ? withController(named) : named;
-  return withMemoryBudgets(withShareStateReplicas(withFlushBeforeAck(complete)));
-}
-
-/**
- * Makes a single-node server sync before it acknowledges, because no other replica would survive a power cut. Its
- * quorum has one address. If that may be another node's, an unreplicated `__consumer_offsets` indicates one broker.
- */
-function withFlushBeforeAck(texts: Properties): Properties {
-  const read = (key: string): string => texts.get(key)?.trim() ?? '';
-  const quorum = read('controller.quorum.voters') || read('controller.quorum.bootstrap.servers');
-  const isOwnController = quorum.startsWith(`${read('node.id')}@`) && read('process.roles').includes('broker');
-  const isAlone = !quorum.includes(',') && (isOwnController || read('offsets.topic.replication.factor') === '1');
-  return isAlone ? new Map([['log.flush.before.ack', 'true'], ...texts]) : texts;
+  return withMemoryBudgets(withShareStateReplicas(complete));
 }
 
 /**

@@ -14,10 +14,7 @@ export interface NodeAddress {
   readonly httpPort?: number;
 }
 
-/**
- * Returns the settings of a combined broker and controller in a static quorum, with the admin listener disabled. Like
- * Kafka, the node does not sync before it acknowledges, even if it is the only one.
- */
+/** Returns the settings of a combined broker and controller in a static quorum, with the admin listener disabled. */
 export function combinedNodeSettings(node: NodeAddress, voters: readonly NodeAddress[], logDir: string): NodeSettings {
   const { nodeId, host, port, controllerPort, httpPort } = node;
   return {
@@ -27,7 +24,6 @@ export function combinedNodeSettings(node: NodeAddress, voters: readonly NodeAdd
     listeners: `PLAINTEXT://${host}:${port},CONTROLLER://${host}:${controllerPort}`,
     'controller.listener.names': 'CONTROLLER',
     'log.dirs': logDir,
-    'log.flush.before.ack': false,
     'http.listeners': httpPort === undefined ? '' : `http://${host}:${httpPort}`,
     'admin.listeners': '',
   };

@@ -11,7 +11,7 @@ function configOf(ofTopic: Record<string, string>, ofBroker: Record<string, stri
 
 test('the log config has parsed numbers and uses Infinity for no limit', () => {
   const ofTopic = { 'compression.type': 'zstd', 'cleanup.policy': 'compact,delete' };
-  const config = configOf(ofTopic, { 'log.flush.before.ack': 'true' });
+  const config = configOf(ofTopic, { 'log.flush.before.ack': 'false' });
   expect(config).toMatchObject({
     segmentBytes: 1_073_741_824,
     retentionMs: 604_800_000,
@@ -23,7 +23,7 @@ test('the log config has parsed numbers and uses Infinity for no limit', () => {
     flushMessages: Infinity,
     messageTimestampBeforeMaxMs: Infinity,
     minCleanableDirtyRatio: 0.5,
-    flushBeforeAck: true,
+    flushBeforeAck: false,
   });
 });
 

@@ -54,7 +54,7 @@ export interface Fixture {
 export async function openNode(options: FixtureOptions): Promise<Fixture> {
   const { world, directory, nodeId = 1, logger = silentLogger } = options;
   const directoryId = options.directoryId ?? randomUuid(world.random);
-  const config = { ...defaultLogConfig, flushBeforeAck: true, retentionMs: -1 };
+  const config = { ...defaultLogConfig, retentionMs: -1 };
   world.disk.makeDirectory(directory);
   const logDirs = [{ path: directory, directoryId }];
   const store = await LogStore.open({ world, logger, logDirs, config: { logDefaults: config } });

@@ -14,8 +14,7 @@ test('a node without settings has the defaults of net, raft and log', () => {
   const { logDefaults, cleaner } = logStoreConfig(config);
   expect(networkLimits(config)).toEqual(defaultNetworkLimits);
   expect(raftConfig(config)).toEqual(defaultRaftConfig);
-  // A node without settings is a single-node server, which syncs by default.
-  expect(logDefaults).toEqual({ ...defaultLogConfig, flushBeforeAck: true });
+  expect(logDefaults).toEqual(defaultLogConfig);
   expect(cleaner).toEqual(defaultCleanerConfig);
 });
 

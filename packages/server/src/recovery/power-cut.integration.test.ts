@@ -10,7 +10,6 @@ const values = numbers(0, 5);
 
 async function startWithRecords(size: number, settings = {}): Promise<BackedUpCluster> {
   const cluster = await BackedUpCluster.start(new MemoryBucket(), size, {
-    'log.flush.before.ack': true,
     'metadata.log.reserved.bytes': 400_000,
     ...settings,
   });

@@ -308,6 +308,8 @@ export class BackedUpCluster implements AsyncDisposable {
       ...combinedNodeSettings(this.#address(id), voters, `/node-${this.#address(id).port}`),
       ...(!this.voters.includes(id) && brokerOnly),
       ...replicationSettings(this.ids.length),
+      // A power cut can then lose records, which the backup must repair.
+      'log.flush.before.ack': false,
       'offsets.topic.num.partitions': 1,
       'transaction.state.log.num.partitions': 1,
       'share.coordinator.state.topic.num.partitions': 1,

@@ -22,7 +22,6 @@ const options = { ...requireTools('kafka-streams', 'librdkafka', 'go'), timeout:
 
 const settings = {
   ...replicationSettings(3),
-  'log.flush.before.ack': true,
   'offsets.topic.num.partitions': 3,
   'transaction.state.log.num.partitions': 3,
 };

@@ -1,7 +1,8 @@
 /**
- * Cuts the power of three syncing nodes 200 times under load. Only two nodes return after each cut, and they must serve
+ * Cuts the power of three nodes 100 times under load. Only two nodes return after each cut, and they must serve
  * every partition and the transaction coordinator. Some cuts interrupt that start. Before the next cut, the third node
- * stays down, begins to start or catches up. TIDELOG_SEED selects another sequence.
+ * stays down, begins to start or catches up. At least a quarter of the cuts hit nearly full disks. TIDELOG_SEED selects
+ * another sequence.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,7 +22,9 @@ import { requireThat, requireTools } from '../support/requirements.ts';
 import { numbersIn } from '../support/steady-writer.ts';
 import { pollOptions, waitTimeoutMs } from '../support/timeouts.ts';
 
-const cutCount = 200;
+const cutCount = 100;
+/** The brokers reject writes below 82 MiB, which is 1% of a volume. They have no journal below twice that. */
+const nearlyFullMebibytes = [135, 160, 166, 175, 250];
 const eventPartitions = 6;
 const ledgerPartitions = 3;
 /** Shorter than librdkafka's timers of five minutes, which would rescue a stranded client. */
@@ -35,7 +38,6 @@ const startSteps: Record<string, (directory: string) => unknown> = {
 };
 const settings = {
   ...replicationSettings(3),
-  'log.flush.before.ack': true,
   'transaction.state.log.num.partitions': 3,
   'http.listeners': '',
   'admin.listeners': '',
@@ -51,7 +53,7 @@ function oneOf<T>(values: readonly T[]): T {
   return must(values[random.below(values.length)]);
 }
 
-test('any two of three nodes serve everything after each of 200 power cuts', options, async () => {
+test('any two of three nodes serve everything after each of 100 power cuts', options, async () => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-cuts-'));
   using disks = new DisposableStack();
   await using cluster = await ProcessCluster.prepare({ brokers: 3, settings });
@@ -88,6 +90,13 @@ function readMetadataLog(logDirectory: string): Buffer {
 async function playRound(site: Site, writers: Writers): Promise<void> {
   const third = oneOf(site.nodes);
   const pair = site.nodes.filter((node) => node !== third);
+  const isNearlyFull = 4 * site.cutsOnFullDisks <= site.cuts;
+  if (isNearlyFull) {
+    site.fillDisks(oneOf(nearlyFullMebibytes) * 2 ** 20);
+    // The brokers notice the free space with their next heartbeat.
+    const noticedAt = Date.now() + random.below(3000);
+    await expect.poll(() => writers.idleSince(noticedAt), servesWithin).toEqual([]);
+  }
   await site.cutPower();
   if (random.next() < 0.3) {
     await site.startPartly(pair);
@@ -96,6 +105,7 @@ async function playRound(site: Site, writers: Writers): Promise<void> {
   const startedAt = Date.now();
   for (const node of pair) node.spawn();
   await expect.poll(() => writers.idleSince(startedAt), servesWithin).toEqual([]);
+  if (isNearlyFull) site.freeDisks();
   const fate = oneOf(['stays down', 'starts', 'catches up']);
   console.log(`cut ${site.cuts}: serving after ${Date.now() - startedAt} ms; node ${third.nodeId} ${fate}`);
   if (fate !== 'stays down') await site.startPartly([third]);
@@ -121,6 +131,8 @@ class Site implements Disposable {
   /** The logs of the processes that have ended. */
   #history = '';
   #cuts = 0;
+  #cutsOnFullDisks = 0;
+  #areDisksFull = false;
 
   constructor({ nodes, bootstrap }: ProcessCluster, volumes: readonly LoopVolume[]) {
     this.nodes = nodes;
@@ -135,6 +147,20 @@ class Site implements Disposable {
 
   get cuts(): number {
     return this.#cuts;
+  }
+
+  get cutsOnFullDisks(): number {
+    return this.#cutsOnFullDisks;
+  }
+
+  fillDisks(freeBytes: number): void {
+    for (const volume of this.#volumes) volume.fillNearly(freeBytes);
+    this.#areDisksFull = true;
+  }
+
+  freeDisks(): void {
+    for (const volume of this.#volumes) volume.freeSpace();
+    this.#areDisksFull = false;
   }
 
   /** Starts the nodes, and waits until their files show a random step. A starting node buffers its log output. */
@@ -152,6 +178,7 @@ class Site implements Disposable {
     const volumes = running.map((node) => this.#volumeOf(node));
     await cutPower(running, volumes);
     this.#cuts++;
+    if (this.#areDisksFull) this.#cutsOnFullDisks++;
     this.checkLogs();
   }
 

@@ -98,7 +98,7 @@ async function writeRecords({ bootstrap }: ProcessCluster): Promise<void> {
 
 test('the guide erases a key, a range of offsets and a topic everywhere', { timeout: 30 * minute }, async () => {
   using bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
-  const settings = { 'remote.storage.url': pathToFileURL(bucket.path).href, 'log.flush.before.ack': true };
+  const settings = { 'remote.storage.url': pathToFileURL(bucket.path).href };
   await using source = await ProcessCluster.start({ brokers: 3, settings: { ...replicationSettings(3), ...settings } });
   await using target = await ProcessCluster.start({ brokers: 1, settings: replicationSettings(1) });
   await writeRecords(source);

@@ -55,7 +55,6 @@ test('a single node grows to three, which survive the loss of the original', asy
     'node.id': undefined,
     'controller.quorum.voters': undefined,
     'controller.listener.names': undefined,
-    'log.flush.before.ack': undefined,
     listeners: `PLAINTEXT://${original.bootstrap}`,
   });
   await start(original);

@@ -46,7 +46,6 @@ export class ShopCluster implements AsyncDisposable {
       ...securitySettings(project),
       ...replicationSettings(3),
       ...housekeeping,
-      'log.flush.before.ack': true,
       'remote.storage.url': pathToFileURL(join(project, 'bucket')).href,
     };
     mkdirSync(join(project, 'bucket'));

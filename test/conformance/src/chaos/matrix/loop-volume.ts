@@ -65,6 +65,13 @@ export class LoopVolume implements Disposable {
     spawnSync('dd', ['if=/dev/zero', `of=${this.#ballast}`, 'bs=4k', 'oflag=append', 'conv=notrunc']);
   }
 
+  /** Leaves about this many bytes free. */
+  fillNearly(freeBytes: number): void {
+    const { bavail, bsize } = statfsSync(this.#inner);
+    execFileSync('fallocate', ['--length', String(Math.floor(bavail * bsize - freeBytes)), this.#ballast]);
+    execFileSync('sync', [this.#ballast]);
+  }
+
   freeSpace(): void {
     rmSync(this.#ballast);
   }
