@@ -126,6 +126,8 @@ test.for(tables)("the definitions of %s keys match Kafka's", (table) => {
       ...(name === 'share.coordinator.state.topic.segment.bytes' && { default: '16777216' }),
       // Kafka has a thread that only accepts connections, so a backlog of 50 is enough there.
       ...(name === 'socket.listen.backlog.size' && { default: '65535' }),
+      // A follower fetches a partition once per sync, so 1 MiB would limit it to 50 MiB/s with syncs of 10 ms.
+      ...(name === 'replica.fetch.max.bytes' && { default: '4194304' }),
       // Kafka applies no backpressure by default.
       ...(name === 'queued.max.request.bytes' && { default: key.default }),
     });

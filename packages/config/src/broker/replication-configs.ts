@@ -37,7 +37,7 @@ export const replicationConfigs = {
     min: 0,
     doc: 'Time a follower waits before fetching a partition again after an error.',
   }),
-  'replica.fetch.max.bytes': int(1_048_576, {
+  'replica.fetch.max.bytes': int(4_194_304, {
     min: 0,
     doc: 'Maximum number of bytes per partition that a follower fetches in one request.',
   }),
