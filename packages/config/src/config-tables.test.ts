@@ -23,6 +23,7 @@ const tidelogKeys = new Set([
   'message.offset.gaps.enable',
   'retention.waits.for.groups',
   'retention.waits.max.bytes',
+  'min.insync.replicas.auto.enable',
   'share.retry.backoff.ms',
   'share.retry.backoff.max.ms',
   'http.listeners',
@@ -97,6 +98,9 @@ const readOnlyInTidelog = new Set([
   'sasl.mechanism.inter.broker.protocol',
 ]);
 
+/** The defaults with which Kafka can lose or skip records. */
+const saferDefaults = new Map([['default.replication.factor', '3']]);
+
 test.for(tables)("the %s table has Kafka's keys and the listed Tidelog keys", (table) => {
   const declared = [...configDefinitions[table].keys()].filter((name) => !tidelogKeys.has(name));
   const unknown = declared.filter((name) => !(name in kafka[table]));
@@ -121,6 +125,7 @@ test.for(tables)("the definitions of %s keys match Kafka's", (table) => {
       ...facts,
       ...(dynamicInTidelog.has(name) && { update: 'cluster-wide' }),
       ...(readOnlyInTidelog.has(name) && { update: 'read-only' }),
+      ...(saferDefaults.has(name) && { default: saferDefaults.get(name) }),
       // A new coordinator replays the whole active segment, so the internal topics have smaller ones.
       ...(/^(offsets|transaction)\..*\.segment\.bytes$/.test(name) && { default: '4194304' }),
       ...(name === 'share.coordinator.state.topic.segment.bytes' && { default: '16777216' }),

@@ -63,6 +63,7 @@ import { mapEach } from './core/lists.ts';
 import { MetadataBudget } from './core/metadata-limits.ts';
 import { decidePeriodic } from './core/periodic-decisions.ts';
 import { PeriodicCore, type PeriodicInput, type PeriodicWork } from './core/periodic-work.ts';
+import { awaitsBrokers, brokerStartupMs } from './core/topics/default-replication.ts';
 import { withSchemaIdFloor } from './core/topics/schema-registry-rules.ts';
 import { WriteQueue } from './write-queue.ts';
 
@@ -95,6 +96,7 @@ const recordsPerStep = 256;
  * Brokers that no controller can reach are therefore fenced after at most one resignation of each controller.
  */
 const sessionsBetweenResignations = 10;
+const startupCheckMs: Millis = 100;
 
 export class Controller {
   readonly #options: ControllerOptions;
@@ -341,6 +343,17 @@ export class Controller {
     return reject(ErrorCode.NOT_CONTROLLER, detail);
   }
 
+  brokerStartup(): Promise<void> | undefined {
+    const { world } = this.#options;
+    const deadline = world.clock.monotonic() + 2 * brokerStartupMs;
+    const check = (): Promise<void> | undefined => {
+      const context = this.#context();
+      if (this.activeEpoch === undefined || context.now >= deadline || !awaitsBrokers(context)) return undefined;
+      return new Promise((resolve) => world.timers.after(startupCheckMs, () => resolve(check())));
+    };
+    return check();
+  }
+
   #context(): DecisionContext {
     const { world, clusterId, settings, raft, ignoresCase } = this.#options;
     const { image, index, collisions, usage } = this.#state;
@@ -353,6 +366,7 @@ export class Controller {
       ignoresCase,
       budget: new MetadataBudget({ settings, usage, index, onRejected: this.#onLimit }),
       sessions: this.#sessions,
+      voterIds: raft.state().voters.map(({ id }) => id),
       now: world.clock.monotonic(),
       wallNow: world.clock.wall(),
       nextOffset: Math.max(this.#lastAppended + 1, raft.state().logEndOffset),

@@ -9,7 +9,14 @@ export const replicationConfigs = {
     doc: 'Whether leadership is periodically moved back to the preferred replicas.',
   }),
   'controller.socket.timeout.ms': int(30_000, { doc: 'Timeout for requests to the controller.' }),
-  'default.replication.factor': int(1, { doc: 'Default replication factor for new topics.' }),
+  'default.replication.factor': int(3, {
+    doc: 'Replication factor of new topics. If unset, it is at most the number of brokers.',
+  }),
+  'min.insync.replicas.auto.enable': boolean(false, {
+    update: 'cluster-wide',
+    internal: true,
+    doc: 'Set by a new cluster until min.insync.replicas is set. The minimum then suits each new topic.',
+  }),
   'delete.records.purgatory.purge.interval.requests': int(1, {
     doc: "Purge interval of Kafka's queue of delayed requests. Ignored because Tidelog does not need it.",
   }),

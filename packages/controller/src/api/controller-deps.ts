@@ -24,6 +24,8 @@ export interface DecisionMaker {
    * active or loses leadership.
    */
   activation(): Promise<void> | undefined;
+  /** If brokers of a new cluster are still starting, returns a promise that waits for them for a limited time. */
+  brokerStartup(): Promise<void> | undefined;
   write<Response>(
     decide: (context: DecisionContext) => Decision<Response>,
     reject: Reject<Response>,

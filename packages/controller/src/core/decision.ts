@@ -25,6 +25,8 @@ export interface DecisionContext {
   /** The capacity for new metadata. Each decision gets its own budget. */
   readonly budget: MetadataBudget;
   readonly sessions: BrokerSessions;
+  /** The node IDs of the quorum's voters. */
+  readonly voterIds: readonly number[];
   /** The current monotonic time. */
   readonly now: Millis;
   /** The current wall-clock time, in milliseconds since the Unix epoch. */

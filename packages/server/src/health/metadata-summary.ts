@@ -81,6 +81,7 @@ export function* summarizeMetadata(image: MetadataImage, options: SummaryOptions
     metadata: {
       brokerCount: cluster.brokers.size,
       internalTopics,
+      isMinIsrAutomatic: settings['min.insync.replicas.auto.enable'],
       syncingTopicWithLowMinIsr,
       lowMinIsrs: lowMinIsrs(image, settings, minIsrOf),
       hiddenSettings: hiddenSettings(options.staticConfig, configs.clusterDefault()),

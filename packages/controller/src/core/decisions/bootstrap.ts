@@ -1,8 +1,9 @@
 /** Generates the bootstrap records of a new cluster: the feature levels and the configs that ELR requires (KIP-966). */
-import { ConfigResourceType } from '@tidelog/config';
+import { ConfigResourceType, type Settings } from '@tidelog/config';
 import { elrFeature, type MetadataRecord } from '@tidelog/metadata';
 import type { DecisionContext } from '../decision.ts';
 import { managedFeatures } from '../supported-features.ts';
+import { initialMinIsrConfigs } from '../topics/default-replication.ts';
 import { minInSyncReplicasKey } from '../topics/topic-settings.ts';
 
 /** The Raft layer stores this feature's level in its own control records. */
@@ -26,9 +27,14 @@ export function decideBootstrap(
     const featureLevel = options.featureLevels?.get(name) ?? maxSupportedVersion;
     if (featureLevel === 0 || name === quorumFeature) continue;
     records.push({ type: 'featureLevel', name, featureLevel });
-    if (name === elrFeature) records.push(...planElrSafety({ image, settings }));
+    if (name === elrFeature) records.push(...planInitialMinIsr(settings));
   }
   return records;
+}
+
+function planInitialMinIsr(settings: Settings): MetadataRecord[] {
+  const resource = { type: 'config', resourceType: ConfigResourceType.BROKER, resourceName: '' } as const;
+  return Array.from(initialMinIsrConfigs(settings), ([name, value]) => ({ ...resource, name, value }));
 }
 
 /** Returns the records that set a cluster-level min.insync.replicas and delete per-broker values, as ELR requires. */

@@ -588,8 +588,6 @@ test.each([
   ['two replicas in one rack', 'abc', 'xxy', [1, 2, 3], 2, ['warning']],
   ['two racks on one host', 'aab', 'xyz', [1, 2, 3], 2, ['warning']],
   ['enough replicas outside each rack', 'abc', 'xxy', [1, 2, 3], 1, []],
-  ['one replica by mistake', 'abc', 'xxx', [1], 2, ['warning']],
-  ['one replica on purpose', 'abc', 'xxx', [1], 1, ['info']],
   ['a single node', 'a', 'x', [1], 2, []],
 ])('a partition must keep its minimum ISR after one failure: %s', (_, hosts, racks, replicas, minIsr, expected) => {
   const brokers = hosts.split('').map((host, i) => {
@@ -600,6 +598,21 @@ test.each([
   expect(diagnoseNode(report(1, { metadata: { ...metadata, partitions } }))).toMatchObject(
     expected.map((severity) => ({ severity, cause: 'low-redundancy', problem: expect.stringContaining('orders-0') })),
   );
+});
+
+test('topics with one replica are named with the command that fixes them, unless the default is one replica', () => {
+  const single = new Map([[0, { leader: 1, replicas: [1], isr: [1] }]]);
+  const topics = ['orders', 'jobs'].map((name) => ({ name, partitions: single }));
+  const partitions = runSteps(summarizePartitions(topics, () => 1, failureDomains(report(1).brokers)));
+  expect(diagnoseNode(report(1, { metadata: { ...metadata, partitions } }))).toMatchObject([
+    {
+      severity: 'warning',
+      problem: 'One lost disk would destroy records of 2 topics with only one replica: orders and jobs.',
+      remedy: expect.stringContaining(`"tidelog topics alter 'orders|jobs' --replication-factor 3"`),
+    },
+  ]);
+  const chosen = { ...settings, 'default.replication.factor': 1, 'min.insync.replicas': 1 };
+  expect(diagnoseNode(report(1, { metadata: { ...metadata, partitions, settings: chosen } }))).toEqual([]);
 });
 
 test('a controller without a rack counts toward the rack of the other broker on its host', () => {

@@ -185,12 +185,12 @@ export interface PartitionSummary {
   readonly underMinIsrLeaders?: readonly number[];
   /** Excludes the other two sets, and ignores replicas that a reassignment is adding. */
   readonly underReplicated: PartitionSet;
-  /** The partitions that fall below min.insync.replicas if one failure domain fails. Excludes `unreplicated`. */
+  /** The partitions that fall below min.insync.replicas if one failure domain fails. Excludes `unreplicatedTopics`. */
   readonly concentrated?: PartitionSet;
   /** An example of such a domain. */
   readonly criticalDomain?: string | undefined;
-  /** The partitions that have one replica on purpose. */
-  readonly unreplicated?: PartitionSet;
+  /** The users' topics with only one replica, and the names of the first few. */
+  readonly unreplicatedTopics?: { readonly count: number; readonly names: readonly string[] };
 }
 
 export interface MetadataSummary {
@@ -203,6 +203,8 @@ export interface MetadataSummary {
   readonly brokerCount?: number | undefined;
   /** The internal topics that exist, with the number of their offline partitions. */
   readonly internalTopics: Readonly<Record<string, number>>;
+  /** True if no operator has set min.insync.replicas, so that each new topic gets one that suits its replicas. */
+  readonly isMinIsrAutomatic?: boolean;
   /** A topic with flush.before.ack, three or more replicas and min.insync.replicas=1, if there is one. */
   readonly syncingTopicWithLowMinIsr?: string | undefined;
   /** The internal topics whose min.insync.replicas is lower than the value with which they would be created now. */

@@ -139,13 +139,14 @@ function settingFindings(report: NodeReport, ofNodes: readonly Finding[]): Findi
     findings.push(finding('misconfiguration', problem, { remedy }));
   }
   const isReported = syncing !== undefined || metadata.hiddenSettings?.some(({ key }) => key === 'min.insync.replicas');
-  if (inSync === 1 && Math.min(replicas, brokers.length) >= 3 && isReported !== true) {
+  const isSet = metadata.isMinIsrAutomatic !== true;
+  if (isSet && inSync === 1 && Math.min(replicas, brokers.length) >= 3 && isReported !== true) {
     // This is Kafka's default and can be deliberate, so it raises no alert.
     const problem = 'The default min.insync.replicas is 1, so a write with acks=all can succeed with one replica.';
     const command = 'tidelog configs alter --entity-type brokers --entity-default --add-config min.insync.replicas=2';
     findings.push({ ...finding('low-redundancy', problem, { remedy: `Run "${command}".` }), severity: 'info' });
   }
-  if (inSync > replicas) {
+  if (isSet && inSync > replicas) {
     // Writes still succeed, because the effective minimum ISR size is capped at the replication factor.
     const why = `min.insync.replicas is ${inSync}, but default.replication.factor is ${replicas}`;
     const problem = `New topics will acknowledge writes with fewer replicas than configured: ${why}.`;

@@ -15,6 +15,7 @@ export interface TopicReplicas {
 }
 
 const maxExamples = 3;
+const maxNamedTopics = 20;
 const partitionsPerStep = 500;
 
 /** `domains` has the failure domains of each broker; see `failureDomains`. */
@@ -27,7 +28,7 @@ export function* summarizePartitions(
   const underMinIsr = new Collector();
   const underReplicated = new Collector();
   const concentrated = new Collector();
-  const unreplicated = new Collector();
+  const unreplicated = new Set<string>();
   let criticalDomain: string | undefined;
   const underMinIsrLeaders = new Set<number>();
   const criticalDomainOf = (replicas: readonly number[], minIsr: number): string | undefined =>
@@ -41,10 +42,11 @@ export function* summarizePartitions(
     for (const [index, { leader, replicas, isr, addingReplicas = [] }] of partitions) {
       if (++all % partitionsPerStep === 0) yield;
       const domain = addingReplicas.length === 0 ? criticalDomainOf(replicas, configuredMinIsr) : undefined;
-      // A single replica is the user's choice, except in an internal topic, on which replicated topics depend too.
-      const isChosen = replicas.length === 1 && configuredMinIsr === 1 && !name.startsWith('__');
-      if (domain !== undefined) (isChosen ? unreplicated : concentrated).add(name, index, []);
-      if (!isChosen) criticalDomain ??= domain;
+      // A single replica can be the user's choice, except in an internal topic, on which replicated topics depend too.
+      const isUnreplicated = replicas.length === 1 && !name.startsWith('__');
+      if (domain !== undefined && isUnreplicated) unreplicated.add(name);
+      else if (domain !== undefined) concentrated.add(name, index, []);
+      if (!isUnreplicated) criticalDomain ??= domain;
       if (leader >= 0 && isr.length === replicas.length) continue;
       const expected = replicas.filter((id) => !addingReplicas.includes(id));
       const missing = expected.filter((id) => !isr.includes(id));
@@ -64,7 +66,7 @@ export function* summarizePartitions(
     underReplicated: underReplicated.result(),
     concentrated: concentrated.result(),
     criticalDomain,
-    unreplicated: unreplicated.result(),
+    unreplicatedTopics: { count: unreplicated.size, names: unreplicated.values().take(maxNamedTopics).toArray() },
   };
 }
 

@@ -3,7 +3,7 @@ import { counted, failureDomains, rackOfHost, withRacksOfHosts } from '@tidelog/
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import type { NodeReport, Peer } from './node-report.ts';
-import { numbered, someOf } from './phrases.ts';
+import { joined, numbered, someOf } from './phrases.ts';
 
 /** A dedicated controller registers no rack, so it gets that of the brokers on its host, if they have only one. */
 export function dedicatedControllers({ brokers, voters }: NodeReport): (Peer & { readonly rack: string | null })[] {
@@ -23,20 +23,22 @@ export function redundancyFindings(report: NodeReport): Finding[] {
     const problem = `If ${domain} fails, the metadata quorum loses its majority, because it runs ${share}.`;
     findings.push(finding('low-redundancy', problem));
   }
-  const { concentrated, criticalDomain = 'a host', unreplicated } = metadata.partitions;
+  const { concentrated, criticalDomain = 'a host' } = metadata.partitions;
   if (concentrated !== undefined && concentrated.count > 0) {
     const { count, examples } = concentrated;
     const problem = `One failure, such as of ${criticalDomain}, would stop writes with acks=all`;
     const affected = `${counted(count, 'partition')} would fall below min.insync.replicas: ${someOf(examples, count)}`;
     findings.push(finding('low-redundancy', `${problem}. ${affected}.`));
   }
-  if (unreplicated !== undefined && unreplicated.count > 0) {
-    const problem = `There is only one replica of ${someOf(unreplicated.examples, unreplicated.count)}.`;
-    const forAll = brokers.length >= 3 ? ', or "tidelog cluster grow" for all topics' : '';
-    const remedy =
-      'If these partitions must stay available while their broker is down, run ' +
-      `"tidelog topics alter --replication-factor"${forAll}.`;
-    findings.push({ ...finding('low-redundancy', problem, { remedy }), severity: 'info' });
-  }
-  return findings;
+  return [...findings, ...unreplicatedFindings(report)];
+}
+
+function unreplicatedFindings({ brokers, metadata }: NodeReport): Finding[] {
+  const { count = 0, names = [] } = metadata.partitions.unreplicatedTopics ?? {};
+  if (count === 0 || metadata.settings['default.replication.factor'] === 1) return [];
+  const listed = joined(count > names.length ? [...names, `${count - names.length} more`] : names);
+  const problem = `One lost disk would destroy records of ${counted(count, 'topic')} with only one replica: ${listed}.`;
+  const command = `tidelog topics alter '${names.join('|')}' --replication-factor ${Math.min(3, brokers.length)}`;
+  const remedy = `Run "${command}". If one replica is enough, set default.replication.factor=1 on every node.`;
+  return [finding('low-redundancy', problem, { remedy })];
 }

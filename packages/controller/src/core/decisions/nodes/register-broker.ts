@@ -56,6 +56,7 @@ export function decideRegisterBroker(
     return { records, response: { errorCode: ErrorCode.NONE, brokerEpoch: -1 }, unfinished: true, triggers };
   }
   if (existing === undefined || existing.rack !== request.rack) records.push(...planJoin(context, brokerId));
+  if (existing === undefined) context.sessions.onJoined(context.now);
   const brokerEpoch = isSame ? existing.epoch : context.nextOffset + records.length;
   records.push(registration(request, brokerEpoch, existing));
   context.sessions.touch({ brokerId, brokerEpoch, metadataOffset: -1, connectionId }, context.now);

@@ -1,0 +1,92 @@
+import { ConfigResourceType } from '@tidelog/config';
+import type { TestSettings } from '@tidelog/config/testing';
+import { ErrorCode } from '@tidelog/protocol';
+import { expect, test } from 'vitest';
+import { CoreHarness } from '../../testing/core-harness.ts';
+import { ConfigOperation } from '../config-changes.ts';
+import { decideIncrementalAlterConfigs } from '../decisions/alter-configs.ts';
+import { awaitsBrokers, brokerStartupMs } from './default-replication.ts';
+import { minInSyncReplicas } from './topic-settings.ts';
+
+const unset = { 'default.replication.factor': null, 'min.insync.replicas': null };
+
+function clusterOf(brokers: number, settings: TestSettings = {}): CoreHarness {
+  const harness = new CoreHarness({ settings: { ...unset, ...settings } });
+  harness.bringUp(Array.from({ length: brokers }, (_, index) => index + 1));
+  return harness;
+}
+
+function minIsrOfNewTopic(harness: CoreHarness, replicationFactor: number): number {
+  const name = `t${replicationFactor}`;
+  expect(harness.createTopic(name, { replicationFactor }).errorCode).toBe(ErrorCode.NONE);
+  return Math.min(replicationFactor, minInSyncReplicas(harness.context, name));
+}
+
+test.for([
+  [1, 1],
+  [2, 2],
+  [3, 3],
+  [5, 3],
+] as const)('a cluster of %i brokers gives a topic %i replicas', ([brokers, replicas]) => {
+  const harness = clusterOf(brokers);
+  harness.now += brokerStartupMs;
+  expect(harness.createTopic('t').replicationFactor).toBe(replicas);
+});
+
+test('a topic gets three replicas while one of three brokers is down', () => {
+  const harness = clusterOf(3);
+  harness.expireSessions(3);
+  expect(harness.createTopic('t').replicationFactor).toBe(3);
+});
+
+test('an explicit default applies as in Kafka', () => {
+  expect(clusterOf(3, { 'default.replication.factor': 1 }).createTopic('t').replicationFactor).toBe(1);
+  const tooSmall = clusterOf(2, { 'default.replication.factor': 3 });
+  tooSmall.now += brokerStartupMs;
+  expect(tooSmall.createTopic('t').errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
+});
+
+test('while brokers are still joining, only a topic with its own replication factor is created', () => {
+  const harness = clusterOf(2);
+  expect(harness.createTopic('t').errorMessage).toContain('The cluster is still starting');
+  expect(harness.createTopic('own', { replicationFactor: 2 }).replicationFactor).toBe(2);
+  harness.bringUp([3]);
+  expect(harness.createTopic('t').replicationFactor).toBe(3);
+});
+
+test('a cluster that is configured for one broker does not wait for more', () => {
+  expect(clusterOf(1, { 'offsets.topic.replication.factor': 1 }).createTopic('t').replicationFactor).toBe(1);
+});
+
+test.for([
+  ['broker,controller', true],
+  ['controller', false],
+] as const)('a node with the roles %s waits for a voter that has never started: %s', ([roles, waits]) => {
+  const harness = clusterOf(2, { 'process.roles': roles });
+  harness.now += 100 * brokerStartupMs;
+  expect(awaitsBrokers({ ...harness.context, voterIds: [1, 2, 3] })).toBe(waits);
+  expect(awaitsBrokers({ ...harness.context, voterIds: [1, 2] })).toBe(false);
+});
+
+test.for([1, 3])('the minimum ISR suits each topic, with offsets.topic.replication.factor=%i', (factor) => {
+  const harness = clusterOf(4, { 'offsets.topic.replication.factor': factor });
+  expect([1, 2, 3, 4].map((replicas) => minIsrOfNewTopic(harness, replicas))).toEqual([1, 1, 2, 2]);
+});
+
+test("a topic with three replicas follows the cluster's minimum ISR, unless it sets its own", () => {
+  const harness = clusterOf(3);
+  harness.createTopic('t');
+  harness.createTopic('own', { replicationFactor: 2, configs: { 'min.insync.replicas': '2' } });
+  expect(harness.state.image.configs.topic('t').size).toBe(0);
+  expect(minInSyncReplicas(harness.context, 'own')).toBe(2);
+});
+
+test.for([1, 2])('a static or dynamic min.insync.replicas=%i applies to all topics', (minimum) => {
+  const altered = clusterOf(3);
+  const configs = [{ name: 'min.insync.replicas', value: String(minimum), configOperation: ConfigOperation.SET }];
+  const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '', configs }];
+  altered.decide((context) => decideIncrementalAlterConfigs(context, { resources, validateOnly: false }));
+  for (const harness of [altered, clusterOf(3, { 'min.insync.replicas': minimum })]) {
+    expect([2, 3].map((replicas) => minIsrOfNewTopic(harness, replicas))).toEqual([minimum, minimum]);
+  }
+});
