@@ -336,7 +336,7 @@ groups:
           runbook_url: docs/operate/troubleshooting.md#unread-records-deleted
       - alert: TidelogQueueStalled
         expr: >-
-          cluster:tidelog_findings{job="tidelog",cause=~"queue-overdue|dead-letters-failing"} > 0
+          cluster:tidelog_findings{job="tidelog",cause=~"queue-overdue|dead-letters-failing|share-partition-paused"} > 0
           or min_over_time(cluster:tidelog_findings{job="tidelog",cause="queue-without-workers"}[5m]) > 0
           or group by (kafka_cluster, group, topic) (tidelog_share_partition_read_ahead_stopped{job="tidelog"} > 0)
         for: 5m

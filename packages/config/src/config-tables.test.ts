@@ -99,7 +99,11 @@ const readOnlyInTidelog = new Set([
 ]);
 
 /** The defaults with which Kafka can lose or skip records. */
-const saferDefaults = new Map([['default.replication.factor', '3']]);
+const saferDefaults = new Map([
+  ['default.replication.factor', '3'],
+  ['errors.deadletterqueue.copy.record.enable', 'true'],
+  ['share.isolation.level', 'read_committed'],
+]);
 
 test.for(tables)("the %s table has Kafka's keys and the listed Tidelog keys", (table) => {
   const declared = [...configDefinitions[table].keys()].filter((name) => !tidelogKeys.has(name));

@@ -25,7 +25,7 @@ export const groupSpecs = {
     synonyms: [synonym('group.consumer.session.timeout.ms')],
     doc: 'Time without a heartbeat after which a member is removed from the group.',
   }),
-  'errors.deadletterqueue.copy.record.enable': boolean(false, {
+  'errors.deadletterqueue.copy.record.enable': boolean(true, {
     doc: 'Whether a dead letter contains the key, value and headers of the original record.',
   }),
   'errors.deadletterqueue.topic.name': string('', {
@@ -48,14 +48,14 @@ export const groupSpecs = {
   'share.delivery.count.limit': int(5, {
     min: 2,
     synonyms: [synonym('group.share.delivery.count.limit')],
-    doc: 'Maximum number of delivery attempts for a record in a share group.',
+    doc: 'Maximum deliveries of a record. If unset, it applies only with copies in a dead-letter topic.',
   }),
   'share.heartbeat.interval.ms': int(5000, {
     min: 1,
     synonyms: [synonym('group.share.heartbeat.interval.ms')],
     doc: 'Heartbeat interval for members of the group.',
   }),
-  'share.isolation.level': string('read_uncommitted', {
+  'share.isolation.level': string('read_committed', {
     oneOf: ['read_committed', 'read_uncommitted'],
     doc: 'Whether records of open or aborted transactions are delivered to the share group.',
   }),
@@ -74,7 +74,7 @@ export const groupSpecs = {
     min: 0,
     doc: 'Maximum time before a released record is delivered again.',
   }),
-  'share.retry.backoff.ms': long(0, {
+  'share.retry.backoff.ms': long(1000, {
     min: 0,
     doc: 'Time before a released record is delivered again. It doubles with each delivery.',
   }),

@@ -11,12 +11,11 @@ import {
   RecordCursor,
 } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { DeadLetterBatch, FailedRecord } from './core/dead-letter-batch.ts';
+import { deletedReason, type DeadLetterBatch, type FailedRecord } from './core/dead-letter-batch.ts';
 import type { RangeSet } from './core/record-ranges.ts';
 import type { ShareBatch, ShareLog } from './share-log.ts';
 
 const readBytes = 256 * 1024;
-const deleted = 'it has been deleted from the log';
 
 /** Adds dead letters without a copy of the record, for the archiving offsets from `from` to `to` inclusive. */
 export function addReferences(
@@ -44,7 +43,7 @@ export async function copyRecords(
   const maxBytes = replica.log?.config.maxDecompressedBatchBytes ?? 0;
   const from = archiving.nextOffset();
   if (from < logStartOffset) {
-    addReferences(letters, archiving, { from, to: logStartOffset - 1, reason: deleted });
+    addReferences(letters, archiving, { from, to: logStartOffset - 1, reason: deletedReason });
     return letters.build();
   }
   const { error, batches, release } = await log.read(from, readBytes, { readCommitted: false });
@@ -117,6 +116,6 @@ function addBatch(letters: DeadLetterBatch, { batch, cursor, offsets }: SourceBa
 }
 
 function seek(cursor: RecordCursor, offset: number): BatchRecord | string {
-  while (cursor.offset < offset) if (!cursor.next()) return deleted;
-  return cursor.offset === offset ? new BatchRecord(cursor) : deleted;
+  while (cursor.offset < offset) if (!cursor.next()) return deletedReason;
+  return cursor.offset === offset ? new BatchRecord(cursor) : deletedReason;
 }

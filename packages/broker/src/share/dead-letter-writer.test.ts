@@ -79,8 +79,8 @@ test("a dead letter has the record's key, value and headers, and the headers of 
   expect(queue.stats?.startOffset).toBe(1);
 });
 
-test('a record that kills every worker becomes a dead letter, which has no copy by default', async () => {
-  const { queue } = await queueWith(enabled, { [copyKey]: null, 'share.delivery.count.limit': 2 });
+test('a record that kills every worker becomes a dead letter, which has no copy if the group disables that', async () => {
+  const { queue } = await queueWith(enabled, { [copyKey]: false, 'share.delivery.count.limit': 2 });
   await queue.add(1);
   for (const id of ['a', 'b']) {
     const worker = queue.member(id);
@@ -90,6 +90,54 @@ test('a record that kills every worker becomes a dead letter, which has no copy 
   expect((await deadLetters(queue)).map((letter) => [letter.value, headersOf(letter)['.message']])).toEqual([
     [null, 'The record reached the delivery count limit of 2.'],
   ]);
+});
+
+/** Fails the delivery of the queue's first record this many times. */
+async function fail(queue: TestQueue, deliveries: number): Promise<void> {
+  const member = queue.member('a');
+  for (let count = 1; count <= deliveries; count++) {
+    expect(await member.fetch()).toMatch(new RegExp(`#${count}$`));
+    expect(await member.acknowledge(acknowledgement('RELEASE', 0, 0))).toBe('NONE');
+  }
+}
+
+test('with only a dead-letter topic, a failing record is finished once it has been copied there', async () => {
+  const { queue } = await queueWith(enabled, { [copyKey]: null });
+  await queue.add([{ value: Buffer.from('v') }]);
+  await fail(queue, 5);
+  expect((await deadLetters(queue)).map(({ value }) => String(value))).toEqual(['v']);
+});
+
+test.for([{ [topicKey]: null }, { [copyKey]: false }])(
+  'with %o, no record reaches the default limit',
+  async (group) => {
+    const { queue } = await queueWith(enabled, group);
+    await queue.add(1);
+    await fail(queue, 12);
+    expect(queue.stats).toMatchObject({ startOffset: 0, archiving: 0 });
+  },
+);
+
+test('a failing record is delivered again if its dead-letter topic is removed before it was copied', async () => {
+  const { queue } = await queueWith(undefined);
+  await queue.add(1);
+  await fail(queue, 5);
+  await failure(queue, 'the topic does not exist');
+  broker.configure('GROUP', queue.name, { [topicKey]: null });
+  await broker.time.runUntil(
+    until(() => queue.stats?.archiving === 0, 'the record to return'),
+    100,
+  );
+  expect(await queue.member('b').fetch()).toMatch(/#6$/);
+});
+
+test('a failing record that cannot be copied is finished only by an explicit limit', async () => {
+  const { queue } = await queueWith(enabled);
+  await queue.add([{ headers: Array.from({ length: 10_001 }, () => ({ key: 'h', value: null })) }]);
+  await fail(queue, 5);
+  await failure(queue, 'offset 0 cannot be copied because it has more than 10000 headers');
+  broker.configure('GROUP', queue.name, { 'share.delivery.count.limit': 5 });
+  expect(await deadLetters(queue)).toHaveLength(1);
 });
 
 test('records stay archiving without a lock, also across a leader change, until the topic accepts them', async () => {

@@ -16,6 +16,7 @@ import {
 import type { MetadataImage } from '@tidelog/metadata';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
+import type { SharePartitionConfig } from './core/delivery-policy.ts';
 import { WaitingLimit } from './core/waiting-limit.ts';
 import { DeadLetterWriter, type DeadLetterServices } from './dead-letter-writer.ts';
 import { IndexedBatchCache } from './indexed-batch-cache.ts';
@@ -86,7 +87,7 @@ export class SharePartitionManager {
     const partition = new SharePartition(this.#deps, {
       key: { groupId, topicId: replica.topicId, partition: replica.partition },
       replica,
-      config: this.groupConfigOf(groupId),
+      config: this.#partitionConfigOf(groupId),
       deadLetters: this.#deadLetters,
       onClosed: () => {
         group.delete(replica);
@@ -125,7 +126,7 @@ export class SharePartitionManager {
     if (image.configs === previous.configs && shareVersionOf(image) === shareVersionOf(previous)) return;
     this.#groupConfigs.clear();
     for (const partition of this.#all()) {
-      partition.configure(this.groupConfigOf(partition.key.groupId));
+      partition.configure(this.#partitionConfigOf(partition.key.groupId));
     }
   }
 
@@ -147,6 +148,15 @@ export class SharePartitionManager {
   close(): void {
     this.#eviction.stop();
     for (const partition of this.#all()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  /** A job queue uses `groupConfigOf` instead: its limit always applies, because it keeps its dead jobs. */
+  #partitionConfigOf(groupId: string): SharePartitionConfig {
+    const { replicas, settings } = this.#options;
+    const isLimitSet =
+      replicas.image.configs.group(groupId).has('share.delivery.count.limit') ||
+      settings.staticConfig.has('group.share.delivery.count.limit');
+    return { ...this.groupConfigOf(groupId), isLimitImplicit: !isLimitSet };
   }
 
   *#all(): Generator<SharePartition> {

@@ -48,7 +48,7 @@ const locksExpired =
   'share.record.lock.duration.ms';
 const readAheadStopped =
   'a share group gets no later records of this partition, because too many are backing off or waiting for ' +
-  'the dead-letter topic. Add partitions, or check max.share.waiting.records and the dead-letter topic';
+  'the dead-letter topic. Fix its consumers, or run "tidelog doctor" to see how to skip the failing records';
 
 export class SharePartition {
   readonly #deps: ShareDeps;

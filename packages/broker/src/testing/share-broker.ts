@@ -128,7 +128,7 @@ export class ShareBroker {
     const name = `jobs${this.#queues.length}`;
     const configs = { 'message.timestamp.after.max.ms': Number.MAX_SAFE_INTEGER, ...topic };
     const topicId = await this.createTopic(name, { partitions, configs });
-    this.configure('GROUP', name, group);
+    this.configure('GROUP', name, { 'share.retry.backoff.ms': 0, ...group });
     const queue = new TestQueue(this.standalone, this.time, { name, topicId, partitions });
     this.#queues.push(queue);
     await queue.initialize({ stateEpoch: 1, startOffset });

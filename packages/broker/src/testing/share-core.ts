@@ -31,7 +31,7 @@ export class ShareCoreHarness {
   endOffset = 0;
 
   constructor(config: Partial<SharePartitionConfig> = {}) {
-    this.config = { ...defaults, ...config };
+    this.config = { ...defaults, 'share.retry.backoff.ms': 0, ...config };
     this.core = this.reload();
   }
 

@@ -27,7 +27,7 @@ export interface ShareMessage<Key = Buffer | null, Value = Buffer | null, Name e
   readonly signal: AbortSignal;
   /** Marks the record as processed. Once that is confirmed, the group never delivers it again. */
   readonly accept: () => Promise<void>;
-  /** Makes the record available for another delivery, unless it has reached share.delivery.count.limit. */
+  /** Makes the record available for another delivery, unless the group has a delivery limit that it has reached. */
   readonly release: () => Promise<void>;
   /** Marks the record as unprocessable. It goes to the group's dead-letter topic, if the group has one. */
   readonly reject: () => Promise<void>;

@@ -16,7 +16,7 @@ export const shareConfigs = {
   'group.share.delivery.count.limit': int(5, {
     min: 2,
     max: 10,
-    doc: 'Maximum number of delivery attempts for a record in a share group.',
+    doc: 'Maximum deliveries of a record. If unset, it applies only with copies in a dead-letter topic.',
   }),
   'group.share.dlq.manager.class.name': string('org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager', {
     internal: true,

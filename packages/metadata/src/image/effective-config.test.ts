@@ -89,5 +89,5 @@ test('group configs default to the broker configs', () => {
   const effective = effectiveGroupConfig(context(image, { 'group.consumer.session.timeout.ms': '50000' }), 'g');
   expect(effective.get('consumer.heartbeat.interval.ms')).toMatchObject({ value: '7000', source: 8 });
   expect(effective.get('consumer.session.timeout.ms')).toMatchObject({ value: '50000', source: 4 });
-  expect(effective.get('share.isolation.level')).toMatchObject({ value: 'read_uncommitted', source: 5 });
+  expect(effective.get('share.isolation.level')).toMatchObject({ value: 'read_committed', source: 5 });
 });

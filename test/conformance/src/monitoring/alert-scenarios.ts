@@ -94,6 +94,7 @@ const alertsByCause: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'frequent-rebalances': { TidelogConsumersStalled: 10 },
   'group-offset-unchanged': { TidelogConsumersStalled: 10 },
   'dead-letters-failing': { TidelogQueueStalled: 5 },
+  'share-partition-paused': { TidelogQueueStalled: 5 },
   'queue-without-workers': { TidelogQueueStalled: 10 },
   'queue-overdue': { TidelogQueueStalled: 5 },
   'broker-busy': { TidelogCapacityLow: 5 },

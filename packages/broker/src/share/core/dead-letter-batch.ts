@@ -14,6 +14,8 @@ import {
 export interface DeadLetterBatchOptions extends TopicPartition {
   readonly groupId: string;
   readonly deliveryCountLimit: number;
+  /** If true, a record that has reached that limit must be copied, unless it has been deleted. */
+  readonly isLimitImplicit?: boolean;
   /** The dead-letter topic's max.message.bytes. */
   readonly maxBytes: number;
   /** The size of the largest record that the topic stores in compressed form, or 0 if it would recompress it. */
@@ -30,6 +32,9 @@ export interface FailedRecord {
   readonly codec?: Codec;
 }
 
+/** The reason why a record that retention or compaction has removed cannot be copied. */
+export const deletedReason = 'it has been deleted from the log';
+
 const headerPrefix = '__dlq.errors.';
 /** A batch of several dead letters does not grow beyond this size, even if the topic allows larger batches. */
 const preferredBytes = 256 * 1024;
@@ -43,6 +48,7 @@ export class DeadLetterBatch {
   #bytes = batchHeaderLength;
   #oversized: FailedRecord | undefined;
   #omitted = 0;
+  #uncopyable: string | undefined;
 
   constructor(options: DeadLetterBatchOptions) {
     this.#options = options;
@@ -66,13 +72,21 @@ export class DeadLetterBatch {
     return { records: this.#letters, codec: codec === 'none' ? 'gzip' : codec };
   }
 
-  /** Returns false if the batch is full. The first dead letter is always added. */
+  /** Returns false if the batch is full. If the first dead letter cannot be written, `build` returns the reason. */
   add(failed: FailedRecord): boolean {
     const { maxBytes } = this.#options;
     const { original } = failed;
     const isCopy = typeof original === 'object';
     if (isCopy && original.headerCount > maxHeaders)
       return this.add({ ...failed, original: `it has more than ${maxHeaders} headers` });
+    if (typeof original === 'string' && original !== deletedReason && this.#needsCopy(failed)) {
+      if (this.#letters.length === 0) {
+        this.#uncopyable ??=
+          `offset ${failed.offset} cannot be copied because ${original}. ` +
+          "To finish it without a copy, set the group's share.delivery.count.limit";
+      }
+      return false;
+    }
     const letter = this.#letterOf(failed);
     const bytes = this.#bytes + maxSizeOfRecord(letter);
     if (this.#letters.length > 0 && bytes > Math.min(maxBytes, preferredBytes)) return false;
@@ -92,6 +106,7 @@ export class DeadLetterBatch {
    * encoded form of `toCompress`.
    */
   build(compressed?: Buffer): Buffer | string {
+    if (this.#uncopyable !== undefined) return this.#uncopyable;
     // Release the records, which keep their whole decompressed batch in memory while the write is in flight.
     const records = this.#letters.splice(0);
     const oversized = this.#oversized;
@@ -100,6 +115,10 @@ export class DeadLetterBatch {
     if (compressed !== undefined && compressed.length <= this.#options.maxBytes) return compressed;
     const limit = `the dead-letter topic's max.message.bytes (${this.#options.maxBytes})`;
     return `the dead letter for offset ${oversized.offset} exceeds ${limit}. Raise that setting`;
+  }
+
+  #needsCopy({ deliveryCount }: FailedRecord): boolean {
+    return this.#options.isLimitImplicit === true && deliveryCount >= this.#options.deliveryCountLimit;
   }
 
   #letterOf({ offset, deliveryCount, original }: FailedRecord): RecordInput {

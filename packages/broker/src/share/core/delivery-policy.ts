@@ -6,7 +6,20 @@ import { AcknowledgeType } from './acknowledgements.ts';
 import type { RecordRange } from './record-ranges.ts';
 
 /** The settings of the group that apply to a share-partition. */
-export type SharePartitionConfig = GroupConfigValues;
+export interface SharePartitionConfig extends GroupConfigValues {
+  /** True if nobody has set share.delivery.count.limit. It then finishes a record only once that is fully copied. */
+  readonly isLimitImplicit?: boolean;
+}
+
+/** The delivery count is a 16-bit integer on the wire, so it stays at this value. */
+export const maxDeliveryCount = 0x7fff;
+
+/** Returns the number of failed deliveries after which a record is finished, or Infinity. */
+export function deliveryLimitOf(config: SharePartitionConfig): number {
+  const keepsCopies =
+    config['errors.deadletterqueue.topic.name'] !== '' && config['errors.deadletterqueue.copy.record.enable'];
+  return config.isLimitImplicit === true && !keepsCopies ? Infinity : config['share.delivery.count.limit'];
+}
 
 export function isReadCommitted(config: SharePartitionConfig): boolean {
   return config['share.isolation.level'] === 'read_committed';
@@ -25,7 +38,7 @@ export class DeliveryPolicy {
   }
 
   isExhausted(deliveryCount: number): boolean {
-    return deliveryCount >= this.config['share.delivery.count.limit'];
+    return deliveryCount >= deliveryLimitOf(this.config);
   }
 
   /** Returns the `DeliveryState` to which an acknowledgement leads. An expired lock counts as a release. */
@@ -36,13 +49,16 @@ export class DeliveryPolicy {
     return this.config['errors.deadletterqueue.topic.name'] === '' ? DeliveryState.ARCHIVED : DeliveryState.ARCHIVING;
   }
 
+  get maxBackoffMs(): Millis {
+    return Math.max(this.config['share.retry.backoff.ms'], this.config['share.retry.backoff.max.ms']);
+  }
+
   /** Returns how long a record waits after its delivery failed. */
   backoffMs(deliveryCount: number): Millis {
     const retryBackoffMs = this.config['share.retry.backoff.ms'];
-    const retryBackoffMaxMs = Math.max(retryBackoffMs, this.config['share.retry.backoff.max.ms']);
     if (retryBackoffMs === 0 || deliveryCount === 0) return 0;
     const backoffMs = retryBackoffMs * 2 ** (deliveryCount - 1) * (1 + jitter * this.#random.next());
-    return Math.min(retryBackoffMaxMs, Math.round(backoffMs));
+    return Math.min(this.maxBackoffMs, Math.round(backoffMs));
   }
 
   /**

@@ -2,7 +2,7 @@ import { DeliveryState } from '@tidelog/coordinator';
 import { describe, expect, test } from 'vitest';
 import { ShareCoreHarness, withDeadLetters, type CoreFetch } from '../../testing/share-core.ts';
 import { acknowledgement, rangesText } from '../../testing/share-member.ts';
-import type { SharePartitionConfig } from './delivery-policy.ts';
+import { maxDeliveryCount, type SharePartitionConfig } from './delivery-policy.ts';
 import { maxOffset } from './record-ranges.ts';
 import { maxWaitingRecords } from './waiting-limit.ts';
 
@@ -18,6 +18,32 @@ function partitionWith(batches: readonly number[], config: Partial<SharePartitio
   for (const size of batches) harness.append(size);
   return { harness, fetch: (options?: CoreFetch) => rangesText(harness.fetch(options)) };
 }
+
+describe('without an explicit delivery limit', () => {
+  const config = { isLimitImplicit: true, 'share.retry.backoff.ms': 1000 };
+
+  test('a record is delivered until it is rejected, and its delivery count saturates', () => {
+    const { harness, fetch } = partitionWith([1], config);
+    harness.stored = { startOffset: 0, stateBatches: [released(0, 0, maxDeliveryCount - 1)] };
+    harness.reload();
+    for (const type of ['RELEASE', 'RELEASE', 'REJECT'] as const) {
+      harness.advance(dayMs);
+      expect(fetch()).toBe(`0-0#${maxDeliveryCount}`);
+      harness.acknowledge(acknowledgement(type, 0));
+    }
+    expect(harness.stored.startOffset).toBe(1);
+  });
+
+  test('setting a limit skips the failing records without waiting for their backoff', () => {
+    const { harness, fetch } = partitionWith([2, 1], config);
+    harness.stored = { startOffset: 0, stateBatches: [released(0, 1, 20)] };
+    harness.reload();
+    harness.configure({ isLimitImplicit: false });
+    harness.advance(0);
+    expect(fetch()).toBe('2-2#1');
+    expect(harness.core.takeDropped().exhausted).toBe(2);
+  });
+});
 
 describe('the lock limit', () => {
   test('counts only locked records, so one unfinished record does not stop the partition', () => {

@@ -13,7 +13,7 @@
 import { DeliveryState, type StateBatch } from '@tidelog/coordinator';
 import { assert, type Millis, type Random } from '@tidelog/base';
 import { AcknowledgeType, type Acknowledgement } from './acknowledgements.ts';
-import { DeliveryPolicy, type SharePartitionConfig } from './delivery-policy.ts';
+import { deliveryLimitOf, DeliveryPolicy, maxDeliveryCount, type SharePartitionConfig } from './delivery-policy.ts';
 import { LogScan, type LogBatch, type WaitingCapacity } from './log-scan.ts';
 import { ceilingIndex, lengthOf, type OffsetRange } from './range-list.ts';
 import { changed, maxOffset, newRange, RecordRanges, type RecordRange } from './record-ranges.ts';
@@ -85,6 +85,8 @@ export class SharePartitionCore {
   #dropped = { deleted: 0, exhausted: 0 };
   /** The largest difference between the wall clock and the monotonic clock so far. */
   #wallLeadMs = -Infinity;
+  /** How far `configure` has advanced the clock of the backoffs. */
+  #skippedBackoffMs = 0;
 
   constructor(state: LoadedState, { config, random, waitingCapacity }: CoreOptions, now: Now) {
     this.#random = random;
@@ -132,7 +134,10 @@ export class SharePartitionCore {
       : 0;
   }
 
+  /** A lower delivery limit ends the current backoffs, so that an operator can skip failing records at once. */
   configure(config: SharePartitionConfig): void {
+    if (deliveryLimitOf(config) < deliveryLimitOf(this.#policy.config))
+      this.#skippedBackoffMs += this.#policy.maxBackoffMs;
     this.#policy = new DeliveryPolicy(config, this.#random);
   }
 
@@ -274,9 +279,21 @@ export class SharePartitionCore {
     }
   }
 
+  /**
+   * Ends the archiving state of all records, because the group no longer has a dead-letter topic. A record that may
+   * only have reached an implicit delivery limit is delivered again.
+   */
+  onDeadLetterTopicRemoved(): void {
+    const { isLimitImplicit, 'share.delivery.count.limit': limit } = this.#policy.config;
+    for (const range of this.ranges.archiving.take(0, Infinity)) {
+      if (isLimitImplicit === true && range.deliveryCount >= limit) this.#release(range, 'noBackoff');
+      else this.changes.onDecided(range, DeliveryState.ARCHIVED);
+    }
+  }
+
   #lock(range: RecordRange, memberId: string, now: Now): RecordRange {
     assert(lengthOf(range) <= this.freeLocks, 'an acquisition would exceed share.partition.max.record.locks');
-    const deliveryCount = range.deliveryCount + 1;
+    const deliveryCount = Math.min(range.deliveryCount + 1, maxDeliveryCount);
     const deadline = this.lockDeadline(now);
     const locked = changed(range, { memberId, deliveryCount, deliverySize: lengthOf(range), deadline });
     this.ranges.acquired.add(locked);
@@ -325,7 +342,7 @@ export class SharePartitionCore {
   /** Follows the wall clock forward but never backward, so that a clock step cannot prolong a backoff. */
   #backoffTime({ monotonic, wall }: Now): Millis {
     this.#wallLeadMs = Math.max(this.#wallLeadMs, wall - monotonic);
-    return monotonic + this.#wallLeadMs;
+    return monotonic + this.#wallLeadMs + this.#skippedBackoffMs;
   }
 }
 

@@ -12,6 +12,7 @@ const problems: Readonly<Record<string, string>> = {
   'group-rebalancing': 'rebalancing',
   'frequent-rebalances': 'rebalances often',
   'dead-letters-failing': 'dead letters failing',
+  'share-partition-paused': 'paused by failures',
   'queue-without-workers': 'not consuming',
   'group-without-members': 'not consuming',
   'group-without-commits': 'progress unknown',

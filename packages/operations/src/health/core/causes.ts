@@ -274,6 +274,14 @@ export const causes = {
     advice: 'Correct that error. The broker keeps the records and retries.',
     isSensitive: true,
   },
+  'share-partition-paused': {
+    severity: 'warning',
+    summary: 'Too many failing records have paused a share-partition',
+    advice:
+      'Fix the consumers. To skip the failing records, give the group a dead-letter topic, or discard them with ' +
+      '"tidelog configs alter --group <group> --add-config share.delivery.count.limit=2".',
+    isSensitive: true,
+  },
   'queue-without-workers': {
     severity: 'warning',
     summary: 'A job queue has pending jobs but no workers',

@@ -366,6 +366,8 @@ export interface SharePartitionReport {
   readonly partition: string;
   /** The number of records that wait to be written to the dead-letter topic. */
   readonly archiving: number;
+  /** The number of records that are backing off, if they have reached the limit at which the share-partition pauses. */
+  readonly pausedByRecords?: number | undefined;
   /** The reason why dead letters cannot be written, and for how long that has been so. */
   readonly deadLetterFailure?: { readonly reason: string; readonly failingMs: number } | undefined;
 }

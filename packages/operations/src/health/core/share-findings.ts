@@ -1,4 +1,4 @@
-/** Diagnoses share groups and job queues: records that no member consumes, and dead letters that cannot be written. */
+/** Diagnoses share groups and job queues: records that are not consumed or keep failing, and dead letters. */
 import { counted } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
@@ -14,7 +14,9 @@ export function shareFindings(reports: readonly NodeReport[]): Finding[] {
   const unattended = reports.flatMap(({ unattendedShareGroups = [], stallMs }) =>
     unattendedShareGroups.filter(({ unattendedMs }) => unattendedMs >= stallMs),
   );
+  const paused = reports.flatMap(({ sharePartitions = [] }) => sharePartitions.filter((one) => one.pausedByRecords));
   return [
+    ...paused.map(pausedFinding),
     ...Array.from(
       Map.groupBy(failing, ({ groupId }) => groupId),
       ([group, partitions]) => deadLetterFinding(group, partitions),
@@ -33,6 +35,12 @@ function deadLetterFinding(group: string, partitions: readonly SharePartitionRep
   const reason = partitions[0]?.deadLetterFailure?.reason;
   const problem = `Share group ${group} cannot write ${records} of ${sources} to its dead-letter topic: ${reason}.`;
   return finding('dead-letters-failing', problem, { group });
+}
+
+function pausedFinding({ groupId: group, partition, pausedByRecords = 0 }: SharePartitionReport): Finding {
+  const failing = counted(pausedByRecords, 'record');
+  const problem = `Share group ${group} gets no new records of ${partition}, because ${failing} keep failing.`;
+  return finding('share-partition-paused', problem, { group });
 }
 
 function unattendedFinding({ groupId: group, lag }: UnattendedShareGroup): Finding {
