@@ -19,6 +19,8 @@ const maxAgeMs: Millis = 10_000;
 
 export interface StateLimitOptions extends Pick<Limit, 'max' | 'measure'> {
   readonly onRejected?: () => void;
+  /** Called when `admit` has reserved some growth. */
+  readonly onGrowth?: (() => void) | undefined;
 }
 
 export class StateLimit {
@@ -37,16 +39,20 @@ export class StateLimit {
   /** Returns true and reserves `growth` if it fits into `share` of the limit. `now` is a monotonic time. */
   admit(growth: number, now: Millis, share = 1): boolean {
     if (growth <= 0) return true;
-    const { measure, onRejected } = this.#options;
+    const { measure, onRejected, onGrowth } = this.#options;
     const max = share * this.#options.max();
     if (now - this.#measuredAt >= (this.#used + growth > max ? minAgeMs : maxAgeMs)) {
       this.#used = measure();
       this.#measuredAt = now;
     }
     const fits = this.#used + growth <= max;
-    if (fits) this.#used += growth;
-    else onRejected?.();
-    return fits;
+    if (!fits) {
+      onRejected?.();
+      return false;
+    }
+    this.#used += growth;
+    onGrowth?.();
+    return true;
   }
 
   /** Returns true if over 90% of the limit is in use, so that the caller can free state before any is rejected. */
@@ -63,7 +69,7 @@ export class StateLimit {
 
 export const noStateLimit = new StateLimit({ max: () => Infinity, measure: () => 0 });
 
-export interface MonitoredLimitOptions extends Limit {
+export interface MonitoredLimitOptions extends Limit, Pick<StateLimitOptions, 'onGrowth'> {
   /** The action that the log line reports when the limit is reached. Defaults to `rejected a request`. */
   readonly action?: string;
 }
@@ -71,7 +77,7 @@ export interface MonitoredLimitOptions extends Limit {
 /** Registers a limit, and returns a `StateLimit` for it that counts and logs its rejections. */
 export function monitoredLimit(
   { world, logger, metrics }: { world: Pick<World, 'clock'>; logger: Logger; metrics: Metrics },
-  { action = 'rejected a request', ...limit }: MonitoredLimitOptions,
+  { action = 'rejected a request', onGrowth, ...limit }: MonitoredLimitOptions,
 ): StateLimit {
   const { kind, unit, setting, max, measure } = limit;
   registerLimit(metrics, limit);
@@ -85,7 +91,7 @@ export function monitoredLimit(
       'Stop the client that creates them, or raise the limit';
     log.write('warn', kind, { kind }, message);
   };
-  return new StateLimit({ max, measure, onRejected });
+  return new StateLimit({ max, measure, onRejected, onGrowth });
 }
 
 /** Estimates the heap size of a string. */

@@ -27,6 +27,7 @@ export const eventDefinitions = {
   'member-removed': { kind: 'group', tone: 'bad' },
   'member-replaced': { kind: 'group', tone: 'quiet' },
   'rebalance-completed': { kind: 'group', tone: 'quiet' },
+  'group-evicted': { kind: 'group', tone: 'warn' },
   'group-expired': { kind: 'group', tone: 'quiet' },
   'locks-expired': { kind: 'group', tone: 'warn' },
   'delivery-limit-reached': { kind: 'group', tone: 'bad' },

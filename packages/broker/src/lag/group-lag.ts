@@ -50,6 +50,8 @@ interface GroupSnapshot {
   readonly groupId: string;
   readonly group: Group | undefined;
   readonly core: GroupCore;
+  /** Abandoned offsets have no lag, so that they raise no alert. */
+  readonly offsets: GroupOffsets;
 }
 
 const partitionsPerStep = 256;
@@ -65,7 +67,14 @@ export class GroupLags {
   }
 
   *read(): Steps<readonly GroupLag[], Promise<unknown>> {
-    const groups = Array.from(this.#groups());
+    const groups: GroupSnapshot[] = [];
+    for (const known of Array.from(this.#groups())) {
+      const offsets = known.core.offsetsInUse(known.groupId);
+      const isAbandoned =
+        offsets.size === 0 && known.group?.isEmpty !== false && known.core.offsets.hasAny(known.groupId);
+      if (!isAbandoned) groups.push({ ...known, offsets });
+      yield;
+    }
     const ends = yield* this.#endOffsets(this.#partitionsRead(groups));
     const lagging: CommittedPosition[] = [];
     const lags: GroupLag[] = [];
@@ -118,7 +127,7 @@ export class GroupLags {
     logEvent(this.#deps.logger, { ...skippedEvent(groupId, position, records), committedOffset, logStartOffset });
   }
 
-  *#groups(): Generator<GroupSnapshot> {
+  *#groups(): Generator<Omit<GroupSnapshot, 'offsets'>> {
     for (const core of this.#deps.cores()) {
       // A share group commits no offsets. `ShareGroupOffsets` computes its lag.
       for (const [groupId, group] of core.groups) if (group.kind !== 'share') yield { groupId, group, core };
@@ -131,7 +140,7 @@ export class GroupLags {
   *#partitionsRead(groups: readonly GroupSnapshot[]): Generator<TopicPartition> {
     for (const snapshot of groups) {
       yield* assignedPartitions(this.#membersOf(snapshot));
-      for (const [topic, partitions] of snapshot.core.offsets.ofGroup(snapshot.groupId) ?? [])
+      for (const [topic, partitions] of snapshot.offsets)
         for (const partition of partitions.keys()) yield { topic, partition };
     }
   }
@@ -143,8 +152,7 @@ export class GroupLags {
 
   /** Adds the positions that have unread records to `lagging`. */
   #lagOf(snapshot: GroupSnapshot, ends: EndOffsets, lagging: CommittedPosition[]): GroupLag {
-    const { groupId, group, core } = snapshot;
-    const offsets: GroupOffsets = core.offsets.ofGroup(groupId) ?? new Map();
+    const { groupId, group, core, offsets } = snapshot;
     const members = this.#membersOf(snapshot);
     const assigned = new Map(assignedPartitions(members).map((one) => [partitionName(one), one]));
     const partitions: PartitionLag[] = [];

@@ -53,7 +53,7 @@ export const groupCoordinatorConfigs = {
   }),
   'offsets.retention.minutes': int(10_080, {
     min: 1,
-    doc: 'Time for which committed offsets are retained after the last member has left the group.',
+    doc: 'Retention of the offsets of an empty group. If unset, they are kept until memory is needed.',
   }),
   'offsets.topic.compression.codec': int(0, {
     min: 0,

@@ -19,6 +19,7 @@ import type { GroupInput } from './core/group-inputs.ts';
 import type { GroupRecord } from './core/group-records.ts';
 import { groupTimingsOf, type GroupTimings } from './core/group-settings.ts';
 import type { ListedGroup } from './core/group-views.ts';
+import { GroupEviction } from './group-eviction.ts';
 import { monitoredGroupLimits } from './monitored-group-limits.ts';
 import { Re2TopicPatterns } from './topic-patterns.ts';
 
@@ -35,6 +36,7 @@ export interface GroupCoordinatorDeps {
 export class GroupCoordinator {
   readonly #deps: GroupCoordinatorDeps;
   readonly #runtime: CoordinatorRuntime<GroupInput, GroupRecord, GroupCore>;
+  readonly #eviction: GroupEviction;
   #timings = new Map<string, GroupTimings>();
   #image: MetadataImage;
 
@@ -42,7 +44,11 @@ export class GroupCoordinator {
     const { world, logger, replicas, settings } = deps;
     this.#deps = deps;
     this.#image = replicas.image;
-    const limits = monitoredGroupLimits(deps, settings, () => this.cores());
+    const cores = (): Iterable<GroupCore> => this.cores();
+    const evict = (groupId: string): void =>
+      this.#runtime.submit(this.partitionOf(groupId) ?? -1, { type: 'evict', groupId });
+    this.#eviction = new GroupEviction({ world, settings, cores, evict });
+    const limits = monitoredGroupLimits(deps, settings, { cores, onGrowth: () => this.#eviction.onGrowth() });
     const patterns = new Re2TopicPatterns(world.clock);
     this.#runtime = new CoordinatorRuntime({
       world,
@@ -156,6 +162,7 @@ export class GroupCoordinator {
   }
 
   close(): void {
+    this.#eviction.close();
     this.#runtime.close();
   }
 

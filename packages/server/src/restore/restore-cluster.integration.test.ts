@@ -344,6 +344,7 @@ test("a restore keeps the deletion settings of the old cluster's server.properti
   await lost.backedUp();
   lost.kill();
   await using restored = await BackedUpCluster.create(lost.bucket);
+  restored.settings = { 'offsets.retention.minutes': 10_080 };
   await expect(restored.restore()).rejects.toThrow('set offsets.retention.minutes=100000');
   restored.settings = { ...offsetsRetention, 'log.retention.bytes': 1 };
   expect(await restored.restore()).toMatchObject({
@@ -481,7 +482,7 @@ test('the deletion settings are safe on a broker with another server.properties 
   restored.settings = { 'log.retention.ms': 1, 'offsets.retention.minutes': 1 };
   await restored.start();
   expect(restored.node().config.settings.current['log.retention.ms']).toBe(604_800_000);
-  await eventually(() => JSON.stringify(restored.lines)).toContain('set offsets.retention.minutes=10080');
+  await eventually(() => JSON.stringify(restored.lines)).toContain('remove offsets.retention.minutes');
 });
 
 test('a partition does not wait for the download of a compacted one', async () => {

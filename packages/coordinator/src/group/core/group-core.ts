@@ -34,10 +34,10 @@ import type { GroupRecord } from './group-records.ts';
 import type { GroupContext, OnDue } from './group-timers.ts';
 import type { ClassicApis, GroupType, TypeOf } from './group-type.ts';
 import { describedClassic, listedGroup } from './group-views.ts';
-import { OffsetExpiry } from './offsets/offset-expiry.ts';
+import { OffsetExpiry, type AbandonedGroup } from './offsets/offset-expiry.ts';
 import { OffsetRecordReader, offsetRecordTypes } from './offsets/offset-record-codec.ts';
 import { OffsetRequests } from './offsets/offset-requests.ts';
-import { OffsetStore } from './offsets/offset-store.ts';
+import { OffsetStore, type GroupOffsets } from './offsets/offset-store.ts';
 import { ShareGroupType } from './share/share-group-type.ts';
 import type { ShareInput } from './share/share-inputs.ts';
 import { isShareRecord } from './share/share-records.ts';
@@ -135,6 +135,17 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     this.#offsetRequests = new OffsetRequests(host, this.typeOf);
   }
 
+  get abandoned(): ReadonlyMap<string, AbandonedGroup> {
+    return this.#expiry.abandoned;
+  }
+
+  /** Returns the group's offsets, without those that Kafka would have expired by now. */
+  offsetsInUse(groupId: string): GroupOffsets {
+    const offsets: GroupOffsets = this.offsets.ofGroup(groupId) ?? new Map();
+    const abandoned = this.#expiry.abandonedTopics(groupId);
+    return abandoned.size === 0 ? offsets : new Map(offsets.entries().filter(([topic]) => !abandoned.has(topic)));
+  }
+
   step(input: GroupInput, ctx: GroupContext): void {
     if (!inputsWithoutRepair.has(input.type)) this.#repeatRepairs(ctx);
     if (rejectOverLimit(this, input, ctx)) return;
@@ -161,6 +172,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
         return this.#consumer.heartbeat(input, ctx);
       case 'metadataChanged':
         return this.#onMetadata(input, ctx);
+      case 'evict':
+        return this.#expiry.evict(input.groupId, ctx);
       case 'transactionEnded':
         return this.offsets.endTransaction(input.producerId, input.isCommit);
       default:

@@ -80,6 +80,7 @@ export type GroupInput =
   | { readonly type: 'describeConsumer'; readonly groupId: string; readonly to: Requester }
   | { readonly type: 'list'; readonly to: Requester }
   | { readonly type: 'expire'; readonly to: Requester }
+  | { readonly type: 'evict'; readonly groupId: string }
   | ConsumerHeartbeatInput
   | ShareInput
   | {

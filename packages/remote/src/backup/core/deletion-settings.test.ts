@@ -28,6 +28,9 @@ test('the backup has the effective value of a setting with synonyms', () => {
 test.each([
   { name: 'offsets.retention.minutes', former: '10', current: '9', isSafe: false },
   { name: 'offsets.retention.minutes', former: '10', current: '10', isSafe: true },
+  { name: 'offsets.retention.minutes', former: '-1', current: '1000000', isSafe: false },
+  { name: 'offsets.retention.minutes', former: '-1', current: null, isSafe: true },
+  { name: 'offsets.retention.minutes', former: '1000000', current: null, isSafe: true },
   { name: 'log.cleaner.enable', former: 'false', current: 'true', isSafe: false },
   { name: 'log.cleaner.enable', former: 'false', current: 'false', isSafe: true },
   { name: 'log.cleaner.enable', former: 'true', current: 'true', isSafe: true },

@@ -13,6 +13,9 @@ export const topicSettingNames: ReadonlyMap<string, string> = new Map([
   ['log.cleaner.max.compaction.lag.ms', 'max.compaction.lag.ms'],
 ]);
 
+const offsetsRetentionKey = 'offsets.retention.minutes';
+const unlimited = '-1';
+
 /** The settings of the garbage collector. */
 export const historySettingNames = ['remote.history.ms', 'remote.gc.delay.ms'] as const;
 
@@ -24,30 +27,37 @@ export function topicDeletionDefaults(context: ConfigContext): Setting[] {
 
 /** Returns the values on one broker. The controller adds `historySettingNames`. */
 export function deletionSettingsOf(settings: Settings, { configs }: MetadataImage): Setting[] {
-  const others = ['offsets.retention.minutes', 'log.cleaner.enable'] as const;
   return [
     ...topicDeletionDefaults(settings.contextOf(configs)),
-    ...others.map((name) => ({ name, value: String(settings.current[name]) })),
+    { name: offsetsRetentionKey, value: offsetsRetentionOf(settings) },
+    { name: 'log.cleaner.enable', value: String(settings.current['log.cleaner.enable']) },
   ];
 }
 
+/** Offsets do not expire unless their retention is set. */
+function offsetsRetentionOf({ staticConfig, current }: Settings): string {
+  return staticConfig.has(offsetsRetentionKey) ? String(current[offsetsRetentionKey]) : unlimited;
+}
+
 /** Returns an error message if a broker setting that cannot be changed dynamically would delete more than it did. */
-export function findUnsafeSetting(former: readonly Setting[], { current }: Settings): string | undefined {
+export function findUnsafeSetting(former: readonly Setting[], settings: Settings): string | undefined {
   const unsafe = former.find(({ name, value }) =>
-    name === 'offsets.retention.minutes'
-      ? current[name] < Number(value)
-      : name === 'log.cleaner.enable' && current[name] && value === 'false',
+    name === offsetsRetentionKey
+      ? rank({ value: offsetsRetentionOf(settings) }) < rank({ value })
+      : name === 'log.cleaner.enable' && settings.current[name] && value === 'false',
   );
-  return (
-    unsafe &&
-    `this broker's ${unsafe.name} would delete data that the old cluster kept: ` +
-      `set ${unsafe.name}=${unsafe.value} on all brokers`
-  );
+  if (unsafe === undefined) return undefined;
+  const change = unsafe.value === unlimited ? `remove ${unsafe.name}` : `set ${unsafe.name}=${unsafe.value}`;
+  return `this broker's ${unsafe.name} would delete data that the old cluster kept: ${change} on all brokers`;
+}
+
+/** A value with a higher rank deletes less. */
+function rank({ value }: Pick<Setting, 'value'>): number {
+  return value === unlimited || value === 'false' ? Infinity : Number(value) || 0;
 }
 
 /** Returns one value per setting: the one that deletes least, or the cleanup policies that all values have. */
 export function leastDeleting(values: readonly Setting[]): Setting[] {
-  const rank = ({ value }: Setting): number => (value === '-1' || value === 'false' ? Infinity : Number(value) || 0);
   const ofBrokers = values.filter(({ name }) => !historySettingNames.some((one) => one === name));
   const least = (best: Setting, one: Setting): Setting => {
     if (one.name !== 'log.cleanup.policy') return rank(one) > rank(best) ? one : best;

@@ -1,6 +1,9 @@
 /**
- * Deletes expired offsets. The retention period normally starts when the group becomes empty. It starts at the commit
- * time instead if the group only stores offsets, or if the group is stable and does not subscribe to the topic. Offsets
+ * Deletes expired offsets. Unless `offsets.retention.minutes` is set, an offset that outlasts Kafka's default is only
+ * *abandoned*: it stays until `GroupEviction` needs its memory.
+ *
+ * The retention period normally starts when the group becomes empty. It starts at the commit time
+ * instead if the group only stores offsets, or if the group is stable and does not subscribe to the topic. Offsets
  * of deleted topics are also removed, in case the coordinator missed the deletion. A group with pending transactional
  * offsets is skipped.
  *
@@ -12,10 +15,11 @@
  * Each pass over all groups is spread over several event loop iterations, so that a million offsets do not block the
  * event loop.
  */
-import { zeroUuid, type Millis } from '@tidelog/base';
+import { sumOf, zeroUuid, type Millis } from '@tidelog/base';
 import { RemoteOwnerState } from '@tidelog/metadata';
 import type { SoftTimer } from '../../../runtime/core/soft-deadlines.ts';
 import type { GroupHost } from '../group-host.ts';
+import { groupBytes } from '../group-limits.ts';
 import type { CommittedOffset } from '../group-records.ts';
 import type { GroupContext, OnDue } from '../group-timers.ts';
 import type { ExpiresFrom, TypeOf } from '../group-type.ts';
@@ -26,7 +30,16 @@ const slicePauseMs: Millis = 1;
 /** The delay of the pass for deleted topics, so that reconnecting clients are served first. */
 const deletedTopicsDelayMs: Millis = 5000;
 
+/** A group with abandoned offsets, and the memory that its eviction frees from each limit. */
+export interface AbandonedGroup {
+  readonly groupId: string;
+  /** The wall-clock time since which none of those offsets has been used. */
+  readonly idleSince: Millis;
+  readonly bytes: { readonly groups: number; readonly offsets: number };
+}
+
 export class OffsetExpiry {
+  readonly #abandoned = new Map<string, AbandonedGroup>();
   readonly #host: GroupHost;
   readonly #typeOf: TypeOf;
   /** Called after all offsets of a group have been checked against the retention period. */
@@ -64,6 +77,66 @@ export class OffsetExpiry {
     while (!isComplete) isComplete = this.#advance(ctx);
   }
 
+  /** The groups that had abandoned offsets when a pass last checked them. */
+  get abandoned(): ReadonlyMap<string, AbandonedGroup> {
+    return this.#abandoned;
+  }
+
+  /** Returns the topics whose offsets Kafka would have expired for this group, with the time of their last use. */
+  abandonedTopics(groupId: string): Map<string, Millis> {
+    const { offsets } = this.#host;
+    const topics = new Map<string, Millis>();
+    if (this.#isRetentionSet || offsets.hasPending(groupId)) return topics;
+    const from = this.#expiresFrom(groupId);
+    const clock = this.#host.expiryClock();
+    for (const [topic, partitions] of offsets.ofGroup(groupId) ?? []) {
+      let usedAt = -Infinity;
+      for (const offset of partitions.values()) {
+        // An offset with a retention time of its own expires by that.
+        const start = offset.expireTimestamp < 0 ? from(topic, offset) : undefined;
+        usedAt = Math.max(usedAt, start ?? Infinity);
+      }
+      if (Number.isFinite(usedAt) && clock.ageOf(usedAt) >= this.#retentionMs) topics.set(topic, usedAt);
+    }
+    return topics;
+  }
+
+  /** Deletes the offsets of the group that are still abandoned, and then the group if it is unused. */
+  evict(groupId: string, ctx: GroupContext): void {
+    this.#abandoned.delete(groupId);
+    const topics = [...this.abandonedTopics(groupId).keys()];
+    if (topics.length === 0) return;
+    for (const topic of topics) {
+      const partitions = [...(this.#host.offsets.ofGroup(groupId)?.get(topic)?.keys() ?? [])];
+      for (const partition of partitions)
+        this.#host.write({ type: 'offset', groupId, topic, partition, value: null }, ctx);
+      const message = `idle offsets of group ${groupId} for ${topic} were evicted at a limit of max.state.bytes`;
+      ctx.report({ event: 'group-evicted', message, group: groupId, topic });
+    }
+    this.#onPassed(groupId, ctx);
+  }
+
+  get #isRetentionSet(): boolean {
+    return this.#host.settings.staticConfig.has('offsets.retention.minutes');
+  }
+
+  get #retentionMs(): Millis {
+    return this.#host.settings.current['offsets.retention.minutes'] * 60_000;
+  }
+
+  #updateAbandoned(groupId: string): void {
+    const { groups, offsets } = this.#host;
+    const topics = this.abandonedTopics(groupId);
+    if (topics.size === 0) return void this.#abandoned.delete(groupId);
+    const isEmpty = groups.get(groupId)?.isEmpty === true;
+    const isWhole = isEmpty && topics.size === offsets.ofGroup(groupId)?.size;
+    const bytes = {
+      groups: isWhole ? groupBytes(groupId) : 0,
+      offsets: sumOf(topics.keys(), (topic) => offsets.bytesOf(groupId, topic)),
+    };
+    this.#abandoned.set(groupId, { groupId, idleSince: topics.values().reduce((a, b) => Math.max(a, b)), bytes });
+  }
+
   get #checkIntervalMs(): Millis {
     return this.#host.settings.current['offsets.retention.check.interval.ms'];
   }
@@ -86,7 +159,13 @@ export class OffsetExpiry {
    */
   #advance(ctx: GroupContext): boolean {
     const { groups, offsets } = this.#host;
-    this.#groups ??= [...new Set([...groups.keys(), ...Array.from(offsets.groups(), ([groupId]) => groupId)])];
+    this.#groups ??= [
+      ...new Set([
+        ...this.#abandoned.keys(),
+        ...groups.keys(),
+        ...Array.from(offsets.groups(), ([groupId]) => groupId),
+      ]),
+    ];
     const left = this.#groups;
     let from: ExpiresFrom | undefined;
     for (let budget = offsetsPerSlice; budget > 0; budget--) {
@@ -98,6 +177,7 @@ export class OffsetExpiry {
         continue;
       }
       if (groupId !== undefined && this.#appliesRetention) this.#onPassed(groupId, ctx);
+      if (groupId !== undefined) this.#updateAbandoned(groupId);
       this.#groupId = left.pop();
       from = undefined;
       if (this.#groupId === undefined) {
@@ -117,11 +197,11 @@ export class OffsetExpiry {
 
   /** Deletes a group's expired offsets for one topic. Returns the number of offsets checked. */
   #expire({ groupId, topic, from }: { groupId: string; topic: string; from: ExpiresFrom }, ctx: GroupContext): number {
-    const { offsets, settings } = this.#host;
+    const { offsets } = this.#host;
     const current = this.#host.image().topics.get(topic);
     const partitions = Array.from(offsets.ofGroup(groupId)?.get(topic) ?? []);
     const clock = this.#host.expiryClock();
-    const retentionMs = settings.current['offsets.retention.minutes'] * 60_000;
+    const retentionMs = this.#isRetentionSet ? this.#retentionMs : Infinity;
     const hasExpired = (offset: CommittedOffset): boolean => {
       const start = from(topic, offset);
       if (start === undefined || !this.#appliesRetention) return false;

@@ -2,6 +2,7 @@
  * Stores the committed offsets of all groups in one `__consumer_offsets` partition, and the pending offsets of open
  * transactions. Offsets are immutable values in nested maps. A million of them take tens of megabytes.
  */
+import { sumOf } from '@tidelog/base';
 import type { Timeline } from '../../../runtime/core/timeline.ts';
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 
@@ -77,6 +78,12 @@ export class OffsetStore {
     const isAdditional = isPending && this.isUnstable(groupId, topic, partition);
     if (isAdditional || partitions === undefined || partitions.size === 0) return topicBytes + offsetBytes(metadata);
     return offsetBytes(metadata) - offsetBytes(partitions.get(partition)?.metadata);
+  }
+
+  /** Returns the estimated memory of the group's committed offsets for one topic. */
+  bytesOf(groupId: string, topic: string): number {
+    const offsets = this.#groups.get(groupId)?.get(topic)?.values() ?? [];
+    return topicBytes + sumOf(offsets, ({ metadata }) => offsetBytes(metadata));
   }
 
   /** Returns the group's offsets by topic and partition. A topic's map can be empty. */
