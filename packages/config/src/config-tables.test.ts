@@ -24,6 +24,7 @@ const tidelogKeys = new Set([
   'retention.waits.for.groups',
   'retention.waits.max.bytes',
   'min.insync.replicas.auto.enable',
+  'log.retention.auto.enable',
   'share.retry.backoff.ms',
   'share.retry.backoff.max.ms',
   'http.listeners',

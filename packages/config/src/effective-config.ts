@@ -66,8 +66,19 @@ export function effectiveTopicConfig(context: ConfigContext, topic: string): Eff
 
 /** Returns the effective configuration of a topic with the given overrides. The topic does not have to exist. */
 export function topicConfigOf(context: ConfigContext, texts: ConfigTexts): EffectiveConfigs {
-  return effectiveOf(configDefinitions.topic, { texts, source: ConfigSource.DYNAMIC_TOPIC_CONFIG }, context);
+  const configs = effectiveOf(configDefinitions.topic, { texts, source: ConfigSource.DYNAMIC_TOPIC_CONFIG }, context);
+  const retention = must(configs.get('retention.ms'));
+  const isRestoredDefault =
+    retention.source === ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG &&
+    overrideOf('broker', context.configs.clusterDefault(), autoRetentionKey) === true;
+  if (retention.source !== ConfigSource.DEFAULT_CONFIG && !isRestoredDefault) return configs;
+  // A dead letter can be the only copy of its record, so only an explicit retention deletes it.
+  const value = overrideOf('topic', texts, 'errors.deadletterqueue.group.enable') === true ? '-1' : retention.value;
+  return configs.set('retention.ms', { ...retention, value, source: ConfigSource.DEFAULT_CONFIG });
 }
+
+/** Marks a cluster-wide log.retention.ms that a restore has stored, and that no operator has set. */
+export const autoRetentionKey = 'log.retention.auto.enable';
 
 /**
  * Parses the result of `effectiveTopicConfig`. An invalid value, which a controller of a different version may have
@@ -158,7 +169,7 @@ function brokerLayers({ configs, brokerId, staticConfig }: ConfigContext): reado
   ];
 }
 
-function effectiveOf(table: ConfigTable, own: Layer, context: ConfigContext): EffectiveConfigs {
+function effectiveOf(table: ConfigTable, own: Layer, context: ConfigContext): Map<string, EffectiveConfig> {
   const layers = brokerLayers(context);
   const out = new Map<string, EffectiveConfig>();
   for (const definition of table.values()) {

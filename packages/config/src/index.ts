@@ -21,6 +21,7 @@ export {
 export { ConfigError } from './config-value.ts';
 export {
   ConfigSource,
+  autoRetentionKey,
   topicConfigOf,
   effectiveBrokerConfig,
   effectiveClientMetricsConfig,

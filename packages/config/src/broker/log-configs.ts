@@ -82,6 +82,11 @@ export const logConfigs = {
     update: 'cluster-wide',
     doc: 'Whether segment files are preallocated. Ignored: files grow as they are written.',
   }),
+  'log.retention.auto.enable': boolean(false, {
+    update: 'cluster-wide',
+    internal: true,
+    doc: 'Set by a restore until log.retention.ms is set. The stored value then counts as the default.',
+  }),
   'log.retention.bytes': long(-1, {
     update: 'cluster-wide',
     doc: 'Partition size above which the oldest segments are deleted; -1 means no limit.',

@@ -113,3 +113,21 @@ test.each([
   expect(planWith({ retentionMs: -1 }).blockedBy).toBeUndefined();
   expect(planWith({ cleanupPolicy: ['compact'] }).blockedBy).toBeUndefined();
 });
+
+test.for([
+  { agesFromArrival: false, largestTimestamp: 0, modifiedAt: 5000, count: 1 },
+  { agesFromArrival: true, largestTimestamp: 0, modifiedAt: 4000, count: 0 },
+  { agesFromArrival: true, largestTimestamp: 0, modifiedAt: 3999, count: 1 },
+  { agesFromArrival: true, largestTimestamp: 4000, modifiedAt: 0, count: 0 },
+  { agesFromArrival: true, largestTimestamp: 0, modifiedAt: 6000, count: 0 },
+  { agesFromArrival: true, largestTimestamp: 0, modifiedAt: 6001, count: 1 },
+  { agesFromArrival: true, largestTimestamp: 0, modifiedAt: Infinity, count: 0 },
+])(
+  'the default retention counts from the later of timestamp and arrival: %o',
+  ({ agesFromArrival, count, ...times }) => {
+    const segments = [{ baseOffset: 0, sizeInBytes: 100, ...times }];
+    const state = { segments, logStartOffset: 0, logEndOffset: 10, highWatermark: 10 };
+    const config = { ...defaultLogConfig, retentionMs: 1000, agesFromArrival };
+    expect(planRetention(state, { config, clock: expiryClockAt(5000) }).count).toBe(count);
+  },
+);

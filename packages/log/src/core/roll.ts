@@ -49,6 +49,9 @@ export function shouldRoll(active: ActiveSegment, incoming: Incoming, config: Lo
   if (active.sizeInBytes + incoming.sizeInBytes > config.segmentBytes) return true;
   const spanMs = Math.min(maxSpanMs(active, config, wallNow), compactedSpanMs(config));
   if (exceedsSpan(active, incoming, spanMs, wallNow)) return true;
+  // Old timestamps may never span segment.ms, and each write would then renew the age of the whole segment.
+  const expiresByArrival = config.agesFromArrival && config.cleanupPolicy.includes('delete');
+  if (expiresByArrival && wallNow - Math.max(active.createdAt, active.firstTimestamp) > spanMs) return true;
   return (
     active.indexEntries >= Math.floor(config.segmentIndexBytes / offsetEntryBytes) ||
     active.timeIndexEntries >= Math.floor(config.segmentIndexBytes / timeEntryBytes) - 1

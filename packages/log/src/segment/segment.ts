@@ -65,6 +65,7 @@ export class Segment {
   sizeInBytes: number;
   /** The size of the batches that are written to the file. */
   writtenBytes: number;
+  /** When the newest record arrived. A cleaned or copied segment keeps the time of its source. */
   modifiedAt: number;
   /** True if a failed write may have left bytes after `writtenBytes`. They are truncated before the next write. */
   needsTrim = false;
@@ -83,7 +84,8 @@ export class Segment {
   #firstTimestamp: number | undefined;
   #firstWrittenAt: number;
   #hasEarlierRecords: boolean;
-  #inheritedModifiedAt: number | undefined;
+  /** When the last accepted records arrived at the leader, if they are a copy of earlier ones. */
+  #copyArrivedAt: number | undefined;
   #isSpillQueued = false;
   /** The end of the last file read. A sequential read starts there without an index lookup. */
   #cursor: { readonly offset: number; readonly position: number } | undefined;
@@ -188,14 +190,7 @@ export class Segment {
   /** Records the wall-clock time of a write that started at the position. */
   onModified(position: number, wallNow: number): void {
     if (position === 0) this.#firstWrittenAt = wallNow;
-    this.modifiedAt = wallNow;
-    this.#inheritedModifiedAt = undefined;
-  }
-
-  /** Sets the modification time of a cleaned segment. The summary keeps it, so that a restart does not renew it. */
-  inheritModifiedAt(time: number): void {
-    this.modifiedAt = time;
-    this.#inheritedModifiedAt = time;
+    this.modifiedAt = Math.min(wallNow, this.#copyArrivedAt ?? wallNow);
   }
 
   /** True if records may have been produced before `createdAt`: the segment was reopened, or it is a copy. */
@@ -209,7 +204,8 @@ export class Segment {
   }
 
   /** Updates the segment for an append that was accepted but is not written yet. */
-  onAccepted(bytes: number, timestamp: number): void {
+  onAccepted(bytes: number, timestamp: number, arrivedAt?: number): void {
+    this.#copyArrivedAt = arrivedAt;
     if (this.sizeInBytes === 0 || this.#firstTimestamp === -1) this.#firstTimestamp = timestamp;
     this.sizeInBytes += bytes;
   }
@@ -255,7 +251,7 @@ export class Segment {
     const { baseOffset, writtenBytes: sizeInBytes } = this;
     this.#indexes.indexNewest();
     const txnIndex = this.transactions.checksum;
-    return { baseOffset, sizeInBytes, ...this.#indexes.summary, txnIndex, modifiedAt: this.#inheritedModifiedAt };
+    return { baseOffset, sizeInBytes, ...this.#indexes.summary, txnIndex, modifiedAt: this.modifiedAt };
   }
 
   /** Records that the summary file describes the first `sizeInBytes` bytes. */
@@ -368,7 +364,7 @@ export class Segment {
   /** Adopts a verified summary. If it describes only a prefix of the file, recovery must add the remaining batches. */
   loadSummary(summary: SegmentSummary): void {
     const isWhole = summary.sizeInBytes === this.sizeInBytes;
-    if (isWhole && summary.modifiedAt !== undefined) this.inheritModifiedAt(summary.modifiedAt);
+    if (isWhole && summary.modifiedAt !== undefined) this.modifiedAt = summary.modifiedAt;
     this.checked = new CheckedBytes(summary.sizeInBytes);
     this.writtenBytes = summary.sizeInBytes;
     this.#summarizedBytes = summary.sizeInBytes;

@@ -124,6 +124,8 @@ export const Fetch = api('Fetch', {
         hasLostSegment: boolean({ since: 12, tag: 10_002 }),
         // The successors of the records that compaction has removed are below this offset. Also specific to Tidelog.
         compactionEnd: int64({ since: 12, default: 0, tag: 10_003 }),
+        // The time by which the records had arrived at the leader, if that was not just now. Also specific to Tidelog.
+        arrivedAt: int64({ since: 12, default: 0, tag: 10_004 }),
       }),
     }),
     nodeEndpoints: array(brokerEndpoint, { since: 16, tag: 0 }),

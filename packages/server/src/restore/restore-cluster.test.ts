@@ -64,7 +64,7 @@ test('a restore stops if the backed-up cluster is still writing', async () => {
 });
 
 test('a restore stops if this broker would delete group offsets that the old cluster kept', async () => {
-  const { fixture, restore } = await emptyNode();
+  const { fixture, restore } = await emptyNode({ 'offsets.retention.minutes': 10_080 });
   await fixture.store({ settings: [{ name: 'offsets.retention.minutes', value: '1000000' }] });
   await expect(restore()).rejects.toThrow('offsets.retention.minutes');
 });

@@ -1,5 +1,5 @@
 /** Converts a checkpoint into the first metadata records of the restored cluster. */
-import { ConfigResourceType } from '@tidelog/config';
+import { autoRetentionKey, ConfigResourceType } from '@tidelog/config';
 import { planRestore, raiseSchemaIdFloor, type RestorePlan } from '@tidelog/controller';
 import { transactionTopic, type Random } from '@tidelog/base';
 import type { MetadataRecord, RemoteOwnerImage, SupportedFeature, TopicImage } from '@tidelog/metadata';
@@ -104,8 +104,10 @@ export function firstFreeEpoch(topics: readonly TopicImage[], generations: numbe
 export function keptSettingsOf(chosen: Checkpoint, newest: Checkpoint): Record<string, string> {
   const isHistory = (name: string): boolean => historySettingNames.some((one) => one === name);
   const kept = new Map<string, string>();
-  for (const { name, value } of chosen.settings)
-    if (topicSettingNames.has(name) || isHistory(name)) kept.set(name, value);
+  for (const { name, value } of chosen.settings) {
+    const marksDefault = name === autoRetentionKey && value === 'true';
+    if (topicSettingNames.has(name) || isHistory(name) || marksDefault) kept.set(name, value);
+  }
   for (const { name, value } of newest.settings)
     if (isHistory(name) && Number(value) > Number(kept.get(name))) kept.set(name, value);
   return Object.fromEntries(kept);

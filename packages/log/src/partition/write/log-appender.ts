@@ -241,7 +241,11 @@ export class LogAppender {
   }
 
   /** Appends the replicated batches at the start of `records`, and returns their size in bytes. */
-  #appendToOneSegment(batches: readonly AdmittedBatch[], records: Chunks, { wallNow }: AppendOptions): number {
+  #appendToOneSegment(
+    batches: readonly AdmittedBatch[],
+    records: Chunks,
+    { wallNow, arrivedAt }: AppendOptions,
+  ): number {
     let sizeInBytes = 0;
     let maxTimestamp = -1;
     let expectedOffset = this.#state.offsets.next;
@@ -257,7 +261,7 @@ export class LogAppender {
     const { producers, context, segments, maintenance } = this.#state;
     if (maintenance.isCatchingUp) segments.active.onRecordsCopied();
     const known = producers.size;
-    this.#accept(batches, records.slice(0, sizeInBytes));
+    this.#accept(batches, records.slice(0, sizeInBytes), arrivedAt);
     context.producerBudget.onAdded(producers.size - known);
     return sizeInBytes;
   }
@@ -330,7 +334,7 @@ export class LogAppender {
   }
 
   /** Updates the offsets, leader epochs and producer state, and passes the batches to LogWriter. */
-  #accept(batches: readonly AdmittedBatch[], records: Chunks): void {
+  #accept(batches: readonly AdmittedBatch[], records: Chunks, arrivedAt?: number): void {
     const state = this.#state;
     const { producers, epochs, offsets } = state;
     const { active } = state.segments;
@@ -356,7 +360,7 @@ export class LogAppender {
     const firstOffset = batches[0]?.firstOffset ?? 0;
     const first = batches[0]?.header;
     const startsWithGap = first !== undefined && isGapBatch(first);
-    active.onAccepted(records.byteLength, startsWithGap ? first.baseTimestamp : firstTimestamp);
+    active.onAccepted(records.byteLength, startsWithGap ? first.baseTimestamp : firstTimestamp, arrivedAt);
     this.#writer.enqueue(active, {
       firstOffset,
       lastOffset: offsets.next - 1,

@@ -1,5 +1,5 @@
 /** The broker settings that decide when data is deleted. They are backed up even if they are from server.properties. */
-import { topicConfigOf, type ConfigContext, type Settings } from '@tidelog/config';
+import { autoRetentionKey, ConfigSource, topicConfigOf, type ConfigContext, type Settings } from '@tidelog/config';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { Setting } from '../../format/checkpoint.ts';
 
@@ -27,8 +27,11 @@ export function topicDeletionDefaults(context: ConfigContext): Setting[] {
 
 /** Returns the values on one broker. The controller adds `historySettingNames`. */
 export function deletionSettingsOf(settings: Settings, { configs }: MetadataImage): Setting[] {
+  const context = settings.contextOf(configs);
+  const isDefault = topicConfigOf(context, new Map()).get('retention.ms')?.source === ConfigSource.DEFAULT_CONFIG;
   return [
-    ...topicDeletionDefaults(settings.contextOf(configs)),
+    ...topicDeletionDefaults(context),
+    { name: autoRetentionKey, value: String(isDefault) },
     { name: offsetsRetentionKey, value: offsetsRetentionOf(settings) },
     { name: 'log.cleaner.enable', value: String(settings.current['log.cleaner.enable']) },
   ];
