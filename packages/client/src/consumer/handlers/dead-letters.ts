@@ -1,5 +1,6 @@
 /** Writes messages that could not be processed to a dead-letter topic, so that consumption continues without loss. */
 import { RateLimitedLog } from '@tidelog/base';
+import { createTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Producer } from '../../producer/producer.ts';
 import { errorText } from '../../queue/core/error-text.ts';
@@ -13,11 +14,16 @@ const maxCopiedHeaders = 100_000;
 /** Records of at least this size are compressed, so that one near max.message.bytes still fits with the new headers. */
 const compressedFromBytes = 64 * 1024;
 
+/** Tidelog keeps the records of a topic with this setting forever, unless a retention time is set explicitly. */
+const config = { 'errors.deadletterqueue.group.enable': true };
+
 export class DeadLetters {
   readonly #cluster: Cluster;
   readonly #group: string | undefined;
   readonly #producer: Producer;
   readonly #log: RateLimitedLog;
+  readonly #closing = new AbortController();
+  #creation: Promise<void> | undefined;
   readonly topic: string;
 
   constructor(cluster: Cluster, topic: string, group: string | undefined) {
@@ -46,6 +52,8 @@ export class DeadLetters {
       ...message.headers.entries(maxCopiedHeaders),
       ...Object.entries(facts).map(([name, fact]) => [`dead-letter-${name}`, fact] as const),
     ];
+    const create = () => this.#createIfMissing().finally(() => (this.#creation = undefined));
+    if (this.#cluster.metadata.topic(this.topic) === undefined) await (this.#creation ??= create());
     this.#producer.setCompression((key?.length ?? 0) + (value?.length ?? 0) >= compressedFromBytes ? 'gzip' : 'none');
     // With the original timestamp, retention could delete the dead letter at once.
     const send = () => this.#producer.send(this.topic, { key, value, headers });
@@ -56,7 +64,22 @@ export class DeadLetters {
     this.#log.write('warn', 'written', fields, 'wrote a failed message to the dead-letter topic');
   }
 
+  /** Never rejects: the producer may still be able to create the topic, and otherwise reports why it cannot write. */
+  async #createIfMissing(): Promise<void> {
+    const { signal } = this.#closing;
+    try {
+      await this.#cluster.connect({ topics: [this.topic], signal });
+      if (this.#cluster.metadata.topic(this.topic) !== undefined) return;
+      await createTopics(this.#cluster, { [this.topic]: { config } }, { signal, ifNotExists: true });
+    } catch (error) {
+      if (signal.aborted) return;
+      const message = 'failed to create the dead-letter topic; if it is created automatically, set its retention.ms';
+      this.#log.write('warn', 'not-created', { deadLetter: this.topic, err: error }, message);
+    }
+  }
+
   async close(): Promise<void> {
+    this.#closing.abort();
     // A write is pending only if the consumer has closed without it. Its message will be delivered again.
     await this.#producer.close().catch(() => undefined);
   }
