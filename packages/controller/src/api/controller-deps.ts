@@ -155,7 +155,3 @@ export function writeEach<Response>(
   if (count <= maxChangesPerRequest) return deps.controller.writeInSteps(decide, reject, context);
   return reject(ErrorCode.POLICY_VIOLATION, `The request has ${count} changes; the limit is ${maxChangesPerRequest}.`);
 }
-
-export function voterIdsOf(deps: ControllerDeps): readonly number[] {
-  return deps.quorum()?.voters.map(({ id }) => id) ?? [];
-}

@@ -5,7 +5,7 @@ import { decideBrokerHeartbeat } from '../core/decisions/nodes/broker-heartbeat.
 import { decideRegisterBroker, isRolledBack } from '../core/decisions/nodes/register-broker.ts';
 import { decideRegisterController } from '../core/decisions/nodes/register-controller.ts';
 import { withRemoteStorageEnabled } from '../core/remote-storage-feature.ts';
-import { pipelined, voterIdsOf, writeFor, type ControllerDeps, type DecisionMaker } from './controller-deps.ts';
+import { pipelined, writeFor, type ControllerDeps, type DecisionMaker } from './controller-deps.ts';
 
 /** Handles BrokerRegistration v0-4. */
 export const brokerRegistration = handler(
@@ -34,7 +34,7 @@ export const brokerRegistration = handler(
           const fields = { brokerId, incarnationId, error: errorName(errorCode), detail };
           log.write('warn', `registration ${fields.error}`, fields, 'broker registration rejected');
         }
-        return withRemoteStorageEnabled(state, decision, voterIdsOf(deps));
+        return withRemoteStorageEnabled(state, decision, state.voterIds);
       },
       (errorCode) => ({ errorCode, brokerEpoch: -1 }),
     );
@@ -66,7 +66,7 @@ export const controllerRegistration = handler(
   (deps: ControllerDeps, request, context) =>
     writeFor(
       { deps, context, operation: 'CLUSTER_ACTION' },
-      (state) => withRemoteStorageEnabled(state, decideRegisterController(state, request), voterIdsOf(deps)),
+      (state) => withRemoteStorageEnabled(state, decideRegisterController(state, request), state.voterIds),
       (errorCode, errorMessage) => ({ errorCode, errorMessage }),
     ),
   pipelined,

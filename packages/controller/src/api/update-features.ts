@@ -6,13 +6,13 @@
 import { handler } from '@tidelog/net';
 import { ErrorCode, UpdateFeatures } from '@tidelog/protocol';
 import type { Decision } from '../core/decision.ts';
+import type { DecisionContext } from '../core/decision.ts';
 import {
   decideUpdateFeatures,
-  type UpdateFeaturesContext,
   type UpdateFeaturesRequest,
   type UpdateFeaturesResponse,
 } from '../core/decisions/update-features.ts';
-import { pipelined, voterIdsOf, writeFor, type ControllerDeps, type KraftVersion } from './controller-deps.ts';
+import { pipelined, writeFor, type ControllerDeps, type KraftVersion } from './controller-deps.ts';
 
 const quorumFeature = 'kraft.version';
 
@@ -25,7 +25,7 @@ export const updateFeatures = handler(
       (state) =>
         decide(
           {
-            context: { ...state, voterIds: voterIdsOf(deps) },
+            context: state,
             kraftVersion: deps.kraftVersion,
           },
           request,
@@ -37,7 +37,7 @@ export const updateFeatures = handler(
 );
 
 function decide(
-  { context, kraftVersion }: { context: UpdateFeaturesContext; kraftVersion: KraftVersion },
+  { context, kraftVersion }: { context: DecisionContext; kraftVersion: KraftVersion },
   request: UpdateFeaturesRequest,
   apiVersion: number,
 ): Decision<UpdateFeaturesResponse> {

@@ -1,4 +1,5 @@
 import { must } from '@tidelog/base';
+import { testSettings } from '@tidelog/config/testing';
 import { atEachStep } from '@tidelog/log/testing';
 import { inspectMetadataLog } from '@tidelog/raft';
 import { expect, test } from 'vitest';
@@ -64,9 +65,10 @@ test('a restore stops if the backed-up cluster is still writing', async () => {
 });
 
 test('a restore stops if this broker would delete group offsets that the old cluster kept', async () => {
-  const { fixture, restore } = await emptyNode({ 'offsets.retention.minutes': 10_080 });
+  const { fixture, restore } = await emptyNode();
   await fixture.store({ settings: [{ name: 'offsets.retention.minutes', value: '1000000' }] });
-  await expect(restore()).rejects.toThrow('offsets.retention.minutes');
+  const settings = testSettings({ 'offsets.retention.minutes': 10_080 });
+  await expect(restore({ config: { ...config, settings } })).rejects.toThrow('offsets.retention.minutes');
 });
 
 test('a restore keeps the retention of its checkpoint, and the longer history of the newest one', async () => {

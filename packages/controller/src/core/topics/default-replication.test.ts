@@ -8,7 +8,8 @@ import { decideIncrementalAlterConfigs } from '../decisions/alter-configs.ts';
 import { awaitsBrokers, brokerStartupMs } from './default-replication.ts';
 import { minInSyncReplicas } from './topic-settings.ts';
 
-const unset = { 'default.replication.factor': null, 'min.insync.replicas': null };
+/** Removes the values that the harness sets. */
+const unset: object = { 'default.replication.factor': null, 'min.insync.replicas': null };
 
 function clusterOf(brokers: number, settings: TestSettings = {}): CoreHarness {
   const harness = new CoreHarness({ settings: { ...unset, ...settings } });
@@ -59,8 +60,8 @@ test('a cluster that is configured for one broker does not wait for more', () =>
 });
 
 test.for([
-  ['broker,controller', true],
-  ['controller', false],
+  [['broker', 'controller'], true],
+  [['controller'], false],
 ] as const)('a node with the roles %s waits for a voter that has never started: %s', ([roles, waits]) => {
   const harness = clusterOf(2, { 'process.roles': roles });
   harness.now += 100 * brokerStartupMs;
