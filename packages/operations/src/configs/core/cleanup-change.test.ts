@@ -31,6 +31,8 @@ const waiting = { 'retention.waits.for.groups': 'billing' };
 
 test.each<[Record<string, string>, Record<string, string | null>, object[]]>([
   [{}, { 'retention.ms': '3' }, [{ kind: 'age', retentionMs: 3 }]],
+  [{}, { 'retention.ms': String(168 * hourMs) }, [week]],
+  [{ 'retention.ms': '3' }, { 'retention.ms': String(168 * hourMs) }, []],
   [{}, { 'retention.ms': '-1' }, []],
   [{}, { 'retention.ms': null }, []],
   [{}, { 'retention.bytes': '0' }, [{ kind: 'size', retentionBytes: 0 }]],

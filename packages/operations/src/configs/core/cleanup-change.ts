@@ -57,7 +57,11 @@ export function stricterRules(entries: CleanupEntries, change: ConfigChange): St
     before.awaitedGroups.some((group) => !after.awaitedGroups.includes(group)) ||
     (before.awaitedGroups.length > 0 && after.maxWaitingBytes < before.maxWaitingBytes);
   const rules: StricterRule[] = [];
-  if (retentionMs < (waitsLess ? Infinity : before.retentionMs)) rules.push({ kind: 'age', retentionMs });
+  // The default retention counts from a record's arrival, so even a longer explicit one can remove more.
+  const endsDefault =
+    entries['retention.ms']?.source === 'DEFAULT_CONFIG' && typeof newValueOf('retention.ms', change) === 'string';
+  if (retentionMs < (waitsLess || endsDefault ? Infinity : before.retentionMs))
+    rules.push({ kind: 'age', retentionMs });
   if (retentionBytes < (waitsLess ? Infinity : before.retentionBytes)) rules.push({ kind: 'size', retentionBytes });
   // The new limits may remove nothing today, but the user has relied on keeping these records permanently.
   if (!before.hasDeletePolicy && rules.length > 0) rules.push({ kind: 'delete-policy' });
