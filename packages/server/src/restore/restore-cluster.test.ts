@@ -1,5 +1,5 @@
 import { must } from '@tidelog/base';
-import { testSettings } from '@tidelog/config/testing';
+import { Settings } from '@tidelog/config';
 import { atEachStep } from '@tidelog/log/testing';
 import { inspectMetadataLog } from '@tidelog/raft';
 import { expect, test } from 'vitest';
@@ -67,7 +67,10 @@ test('a restore stops if the backed-up cluster is still writing', async () => {
 test('a restore stops if this broker would delete group offsets that the old cluster kept', async () => {
   const { fixture, restore } = await emptyNode();
   await fixture.store({ settings: [{ name: 'offsets.retention.minutes', value: '1000000' }] });
-  const settings = testSettings({ 'offsets.retention.minutes': 10_080 });
+  const settings = new Settings(
+    new Map([...config.settings.staticConfig, ['offsets.retention.minutes', '10080']]),
+    Infinity,
+  );
   await expect(restore({ config: { ...config, settings } })).rejects.toThrow('offsets.retention.minutes');
 });
 

@@ -25,6 +25,7 @@ export function startCluster({
     settings: {
       'offsets.topic.replication.factor': replicas,
       'default.replication.factor': replicas,
+      'min.insync.replicas': 1,
       'group.initial.rebalance.delay.ms': 0,
       ...settings,
     },

@@ -11,7 +11,7 @@ const metadata = valueOf(ConsumerProtocolSubscription, { topics: ['t'] });
 
 /** The static member `a` subscribes to `t` in generation 1. */
 function setUp(protocolType = 'consumer') {
-  const harness = new GroupHarness();
+  const harness = new GroupHarness({ settings: { 'offsets.retention.minutes': 10_080 } });
   for (const topic of ['t', 'former']) harness.createTopic(topic, 1);
   const group = new ClassicMembers(harness);
   group.join('a', { metadata, protocolType, instanceId: 'pod' });
