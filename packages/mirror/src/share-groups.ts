@@ -12,7 +12,7 @@ export async function checkShareGroups(
 ): Promise<Problem[]> {
   const problems: Problem[] = [];
   const offsetsOn = async ({ admin }: typeof source) => {
-    const listed = await admin.listGroups();
+    const listed = await partialResults(admin.listGroups(), problems, 'groups of broker');
     const groupIds = listed.filter(isShareGroup).map(({ groupId }) => groupId);
     const offsets =
       groupIds.length === 0 ? {} : await partialResults(admin.listShareGroupOffsets(groupIds), problems, 'group');

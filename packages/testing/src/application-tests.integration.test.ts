@@ -140,7 +140,8 @@ describe('clock.advance', () => {
     'expires records, offsets and transactions on %i brokers without evicting anyone',
     async (brokers) => {
       const topics = { t: { records: [{ value: 'old' }] }, open: { config: { 'retention.ms': -1 } } };
-      await using cluster = await createCluster({ brokers, topics });
+      const settings = { 'offsets.retention.minutes': 10_080 };
+      await using cluster = await createCluster({ brokers, topics, settings });
       await using kafka = connect(cluster);
       await kafka.admin.alterConsumerGroupOffsets('idle', { t: { 0: 1 } });
       void kafka.consumer({ group: 'live', topics: ['t'], commitIntervalMs: 1 }).run(() => undefined);

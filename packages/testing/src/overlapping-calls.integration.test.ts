@@ -63,7 +63,7 @@ test('a broker that was down during an advance applies retention when it restart
 });
 
 test('committed offsets survive a restart after a long outage, and expire in the next advance', async () => {
-  await using cluster = await createCluster({ topics });
+  await using cluster = await createCluster({ topics, settings: { 'offsets.retention.minutes': 10_080 } });
   await using kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
   const committed = async (): Promise<number | undefined> =>
     (await kafka.admin.listConsumerGroupOffsets(['g']))['g']?.['t']?.[0]?.offset;

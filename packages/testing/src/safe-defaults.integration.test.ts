@@ -45,12 +45,12 @@ test("every record survives a lost disk, a handler's outage and fifteen idle day
   };
   await bill('earliest');
 
-  const { leader } = await partitionOf(kafka, 'orders');
+  const { leaderId: leader } = await partitionOf(kafka, 'orders');
   cluster.kill(leader);
   rmSync(`${cluster.directory}/node-${leader}`, { recursive: true, maxRetries: 10 });
   await send(kafka, 'orders', late);
   await cluster.restart(leader);
-  await expect.poll(async () => (await partitionOf(kafka, 'orders')).isr).toHaveLength(3);
+  await expect.poll(async () => (await partitionOf(kafka, 'orders')).inSyncReplicas).toHaveLength(3);
 
   const deliveries = new Map<string, number>();
   const mailed = new Set<string>();

@@ -37,6 +37,7 @@ const start = (group: string) =>
 
 test('consume acknowledges the printed records and uses no delivery of the others', async () => {
   await start('packers');
+  await kafka.admin.alterConfig({ group: 'packers' }, { 'share.retry.backoff.ms': 0 });
   const consume = (options: string) => run(`consume orders --share-group packers --format %s%d, ${options}`);
   expect(await consume('-n 1 --release')).toBe('a1,');
   expect(await consume('-n 2')).toBe('a2,b1,');
