@@ -1,4 +1,4 @@
-/** Checks the share groups at the cutover. The mirror does not copy them, and a new one starts at the end of a topic. */
+/** Checks the share groups at the cutover. They are not copied, and a new one starts at the end of a topic. */
 import { partialResults } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { problemOf, type Problem } from './core/problems.ts';

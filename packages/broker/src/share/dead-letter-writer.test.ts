@@ -79,7 +79,7 @@ test("a dead letter has the record's key, value and headers, and the headers of 
   expect(queue.stats?.startOffset).toBe(1);
 });
 
-test('a record that kills every worker becomes a dead letter, which has no copy if the group disables that', async () => {
+test('a record that kills every worker becomes a dead letter, which need not have a copy', async () => {
   const { queue } = await queueWith(enabled, { [copyKey]: false, 'share.delivery.count.limit': 2 });
   await queue.add(1);
   for (const id of ['a', 'b']) {

@@ -12,7 +12,7 @@ export interface SharePartitionConfig extends GroupConfigValues {
 }
 
 /** The delivery count is a 16-bit integer on the wire, so it stays at this value. */
-export const maxDeliveryCount = 0x7fff;
+export const maxDeliveryCount = 32_767;
 
 /** Returns the number of failed deliveries after which a record is finished, or Infinity. */
 export function deliveryLimitOf(config: SharePartitionConfig): number {
