@@ -34,7 +34,8 @@ async function partitionOf({ admin }: Kafka, topic: string) {
 test("every record survives a lost disk, a handler's outage and fifteen idle days", slow, async () => {
   await using cluster = await createCluster({ brokers: 3, storage: 'disk', settings: { ...unconfigured } });
   await using kafka = clientOf(cluster);
-  const [early, late] = [valuesOf('early'), valuesOf('late')];
+  const early = valuesOf('early');
+  const late = valuesOf('late');
   await send(kafka, 'orders', early);
   await kafka.admin.alterConfig({ topic: 'orders' }, { 'retention.ms': 30 * dayMs });
   await kafka.admin.alterShareGroupOffsets('mailer', { orders: { 0: 0 } });

@@ -85,7 +85,9 @@ test.each([
   [false, [0, 2, 3]],
 ])('a share group with readCommitted=%s can acquire the offsets %j', async (isReadCommitted, expected) => {
   const { virtual, replica } = await setUp();
-  const { batches } = await new ShareLog(virtual.broker, replica, () => undefined).read(0, 1000, {
+  const { replicas, remoteReads } = virtual.broker;
+  const deps = { world: virtual.world, replicas, remoteReads };
+  const { batches } = await new ShareLog(deps, replica, () => undefined).read(0, 1000, {
     readCommitted: isReadCommitted,
   });
   expect(batches.filter(({ isVisible }) => isVisible).map(({ firstOffset }) => firstOffset)).toEqual(expected);

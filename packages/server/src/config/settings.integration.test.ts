@@ -14,7 +14,7 @@ test('a node without settings has the defaults of net, raft and log', () => {
   const { logDefaults, cleaner } = logStoreConfig(config);
   expect(networkLimits(config)).toEqual(defaultNetworkLimits);
   expect(raftConfig(config)).toEqual(defaultRaftConfig);
-  expect(logDefaults).toEqual(defaultLogConfig);
+  expect(logDefaults).toEqual({ ...defaultLogConfig, agesFromArrival: true });
   expect(cleaner).toEqual(defaultCleanerConfig);
 });
 

@@ -52,8 +52,11 @@ export class DeadLetters {
       ...message.headers.entries(maxCopiedHeaders),
       ...Object.entries(facts).map(([name, fact]) => [`dead-letter-${name}`, fact] as const),
     ];
-    const create = () => this.#createIfMissing().finally(() => (this.#creation = undefined));
-    if (this.#cluster.metadata.topic(this.topic) === undefined) await (this.#creation ??= create());
+    if (this.#cluster.metadata.topic(this.topic) === undefined) {
+      this.#creation ??= this.#createIfMissing();
+      await this.#creation;
+      this.#creation = undefined;
+    }
     this.#producer.setCompression((key?.length ?? 0) + (value?.length ?? 0) >= compressedFromBytes ? 'gzip' : 'none');
     // With the original timestamp, retention could delete the dead letter at once.
     const send = () => this.#producer.send(this.topic, { key, value, headers });
