@@ -55,8 +55,13 @@ test('while brokers are still joining, only a topic with its own replication fac
   expect(harness.createTopic('t').replicationFactor).toBe(3);
 });
 
-test('a cluster that is configured for one broker does not wait for more', () => {
-  expect(clusterOf(1, { 'offsets.topic.replication.factor': 1 }).createTopic('t').replicationFactor).toBe(1);
+test.for<[TestSettings, boolean]>([
+  [{}, false],
+  [{ 'controller.quorum.bootstrap.servers': ['a:9093', 'b:9093', 'c:9093'] }, true],
+  [{ 'process.roles': ['controller'] }, true],
+  [{ 'process.roles': ['controller'], 'offsets.topic.replication.factor': 1 }, false],
+])('with the settings %o, the first broker waits for others: %s', ([settings, waits]) => {
+  expect(awaitsBrokers(clusterOf(1, settings).context)).toBe(waits);
 });
 
 test.for([

@@ -27,11 +27,15 @@ export function defaultReplicationFactor({ image, settings }: DecisionContext): 
 /** Returns true if the default replication factor is too low only because brokers have yet to register. */
 export function awaitsBrokers({ image: { cluster }, settings, sessions, now, voterIds }: DecisionContext): boolean {
   if (settings.staticConfig.has(replicationKey) || cluster.brokers.size >= expectedBrokers(settings)) return false;
+  const isCombined = settings.current['process.roles'].includes('broker');
+  const controllers = Math.max(voterIds.length, settings.current['controller.quorum.bootstrap.servers'].length);
+  const isSingleNode = isCombined && controllers <= 1 && cluster.brokers.size <= 1;
+  if (isSingleNode) return false;
   if (now - sessions.lastJoinAt < brokerStartupMs) return true;
   // If this controller is also a broker, a voter that has never started probably is one too.
   const hasNeverStarted = (id: number): boolean =>
     id !== settings.nodeId && !cluster.controllers.has(id) && cluster.broker(id) === undefined;
-  return settings.current['process.roles'].includes('broker') && voterIds.some(hasNeverStarted);
+  return isCombined && voterIds.some(hasNeverStarted);
 }
 
 /** Returns the cluster-wide settings for the minimum ISR of a new cluster. ELR requires one (KIP-966). */

@@ -1,5 +1,6 @@
 /** Diagnoses redundancy that is lower than the number of controllers or replicas suggests. */
 import { counted, failureDomains, rackOfHost, withRacksOfHosts } from '@tidelog/base';
+import { shellArgument } from '@tidelog/base/shell-word';
 import type { Finding } from '../../views/health.ts';
 import { finding } from './causes.ts';
 import type { NodeReport, Peer } from './node-report.ts';
@@ -38,7 +39,8 @@ function unreplicatedFindings({ brokers, metadata }: NodeReport): Finding[] {
   if (count === 0 || metadata.settings['default.replication.factor'] === 1) return [];
   const listed = joined(count > names.length ? [...names, `${count - names.length} more`] : names);
   const problem = `One lost disk would destroy records of ${counted(count, 'topic')} with only one replica: ${listed}.`;
-  const command = `tidelog topics alter '${names.join('|')}' --replication-factor ${Math.min(3, brokers.length)}`;
+  const topics = shellArgument(names.join('|'), '--topic');
+  const command = `tidelog topics alter ${topics} --replication-factor ${Math.min(3, brokers.length)}`;
   const remedy = `Run "${command}". If one replica is enough, set default.replication.factor=1 on every node.`;
   return [finding('low-redundancy', problem, { remedy })];
 }
