@@ -1,5 +1,5 @@
 /** Checks the share groups at the cutover. They are not copied, and a new one starts at the end of a topic. */
-import { shellWord } from '@tidelog/base/shell-word';
+import { shellArgument } from '@tidelog/base/shell-word';
 import { partialResults } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { problemOf, type Problem } from './core/problems.ts';
@@ -29,7 +29,7 @@ export async function checkShareGroups(
       return (lag > 0 || error !== undefined) && !hasPosition;
     });
     for (const topic of new Set(skipped.map((partition) => partition.source.topic))) {
-      const names = `--group=${shellWord(group)} --topic=${topic}`;
+      const names = `${shellArgument(group, '--group')} --topic ${topic}`;
       const command = `tidelog groups reset-offsets --type share ${names} --to-earliest --execute`;
       const reason =
         `its unfinished records of ${topic} would be skipped on the target. Let it finish them on the source, or ` +
