@@ -44,7 +44,9 @@ export async function cutOver(options: MirrorOptions): Promise<Findings> {
   const problems = await checkQuiet(options, before);
   if (before.state === 'cut-over') {
     const repeated = problemOf(options.name, 'already cut over, so nothing was copied');
-    return findingsOf(problems, [...before.warnings, repeated]);
+    // The first run may have been killed before it printed these.
+    const differentStarts = problems.length > 0 ? [] : await compareStartOffsets(options, before.partitions);
+    return findingsOf(problems, [...before.warnings, ...differentStarts, repeated]);
   }
   if (problems.length > 0) return findingsOf(problems, before.warnings);
 
