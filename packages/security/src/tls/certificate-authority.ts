@@ -22,8 +22,9 @@ const dayMs = 86_400_000;
 const dnsName = 2;
 const ipAddress = 7;
 
-export async function createCertificateAuthority(options: CertificateOptions): Promise<Identity> {
-  return await sign(options, undefined, [
+/** Creates a root CA, or an intermediate CA if `parent` is given. */
+export async function createCertificateAuthority(options: CertificateOptions, parent?: Identity): Promise<Identity> {
+  return await sign(options, parent, [
     { name: 'basicConstraints', cA: true, critical: true },
     { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
   ]);

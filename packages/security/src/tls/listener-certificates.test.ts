@@ -102,3 +102,11 @@ test('a slow refresh does not overwrite the certificate of a later refresh', asy
   await Promise.all([older, read.refresh()]);
   expect(read.certificate?.serialNumber).toBe(new X509Certificate(testRenewedNode.cert).serialNumber);
 });
+
+test('a dynamic ssl.client.auth without a truststore is rejected, and a stored one trusts no CA', async () => {
+  const { texts, read } = await certificates({ 'ssl.truststore.location': '' });
+  texts.set('listener.name.ssl.ssl.client.auth', 'required');
+  await expect(read.check(texts)).rejects.toThrow('requires a truststore');
+  await read.refresh();
+  expect(read.inbound?.options()).toMatchObject({ rejectUnauthorized: true, ca: [] });
+});

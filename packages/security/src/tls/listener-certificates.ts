@@ -40,6 +40,7 @@ interface Current {
   readonly inUse: Set<X509Certificate>;
   /** For each CA of a client, one certificate that it issued. A reload looks up their CAs again. */
   readonly issuedBy: Map<X509Certificate, X509Certificate>;
+  readonly hasTruststore: boolean;
   readonly server: TlsOptions;
   /** Client options with a secure context that all connections share, because creating one is slow. */
   readonly client: ConnectionOptions;
@@ -74,7 +75,9 @@ export class ListenerCertificates {
     const ssl = sslSettings(options.texts(), options.listenerName);
     // Hash the files first, so that the next refresh detects a change between the two reads.
     const digest = await digestOf(options, ssl);
-    return new ListenerCertificates(options, ssl, await readCurrent(options, ssl), digest);
+    const current = await readCurrent(options, ssl);
+    requireTruststore(options, ssl, current);
+    return new ListenerCertificates(options, ssl, current, digest);
   }
 
   get outbound(): ConnectionOptions {
@@ -106,13 +109,17 @@ export class ListenerCertificates {
     const digest = await digestOf(this.#options, ssl);
     if (digest === this.#digest) return false;
     this.#digest = digest;
-    this.#current = await this.#successor(ssl);
+    const next = await this.#successor(ssl);
+    // Rejecting a stored dynamic ssl.client.auth would leave the listener open. Without a truststore, it admits no one.
+    if (this.#current.server.requestCert === true) requireTruststore(this.#options, ssl, next);
+    this.#current = next;
     return true;
   }
 
   /** Validates proposed settings without applying them. Rejects with a ConfigError if they are unusable. */
   async check(texts: Properties): Promise<void> {
-    await this.#successor(sslSettings(texts, this.#options.listenerName));
+    const ssl = sslSettings(texts, this.#options.listenerName);
+    requireTruststore(this.#options, ssl, await this.#successor(ssl));
   }
 
   async #successor(ssl: SslSettings): Promise<Current> {
@@ -156,9 +163,17 @@ async function readCurrent({ isListening, disk }: CertificatesOptions, ssl: SslS
     ...chains,
     issuedBy: new Map(),
     certificate,
-    server: serverTlsOptions(ssl, stores),
+    hasTruststore: stores.ca !== undefined,
+    server: serverTlsOptions(ssl, { ca: [], ...stores }),
     client: { ...client, secureContext: nodeTls().createSecureContext(client) },
   };
+}
+
+function requireTruststore({ isListening }: CertificatesOptions, ssl: SslSettings, current: Current): void {
+  if (!isListening || current.server.requestCert !== true || current.hasTruststore) return;
+  const key = ssl.nameOf('ssl.client.auth');
+  const fix = "set ssl.truststore.location to the CA of your clients' certificates";
+  throw new ConfigError(key, `${key} requires a truststore: ${fix}`);
 }
 
 /** Follows the chain that a client presented up to the first stored CA. */

@@ -1,6 +1,9 @@
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
 import { connect, createServer } from 'node:tls';
 import { testCa, testNode } from '@tidelog/base';
 import { expect, test } from 'vitest';
+import { createCertificateAuthority, issueCertificate, type Identity } from './certificate-authority.ts';
 import { sslSettings } from './ssl-settings.ts';
 import { clientTlsOptions, serverTlsOptions } from './tls-options.ts';
 
@@ -49,4 +52,32 @@ test('host name verification is enabled unless ssl.endpoint.identification.algor
     clientTlsOptions(sslSettings(new Map([['ssl.endpoint.identification.algorithm', algorithm]])), {});
   expect(options('https').checkServerIdentity).toBeUndefined();
   expect(options('').checkServerIdentity).toBeDefined();
+});
+
+test("a truststore with only the issuing CA admits its certificates, but not the root's other CAs", async () => {
+  const named = (commonName: string) => ({ commonName, organization: 'test', days: 1, hosts: ['127.0.0.1'] });
+  const root = await createCertificateAuthority(named('root'));
+  const [issuing, other] = await Promise.all([
+    createCertificateAuthority(named('issuing'), root),
+    createCertificateAuthority(named('other'), root),
+  ]);
+  const issue = async (authority: Identity): Promise<Identity> => {
+    const { key, cert } = await issueCertificate(authority, named('peer'));
+    return { key, cert: cert + authority.cert + root.cert };
+  };
+  const [own, stranger] = await Promise.all([issue(issuing), issue(other)]);
+  const ssl = sslSettings(new Map([['ssl.client.auth', 'required']]));
+  const ca = [issuing.cert];
+  const connects = async (serverIdentity: Identity, clientIdentity: Identity): Promise<boolean> => {
+    await using server = createServer(serverTlsOptions(ssl, { ...serverIdentity, ca }), (one) => one.end('hello'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const client = connect({ port, host: '127.0.0.1', ...clientTlsOptions(ssl, { ...clientIdentity, ca }) });
+    return (await client.toArray().then(String, String)) === 'hello';
+  };
+  expect([await connects(own, own), await connects(own, stranger), await connects(stranger, own)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });

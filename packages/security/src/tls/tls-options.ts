@@ -1,8 +1,10 @@
 /** Converts the `ssl.*` settings to Node's TLS options for servers and clients. */
+import { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, SecureVersion, TlsOptions } from 'node:tls';
 import { ConfigError, splitList, type BrokerKey } from '@tidelog/config';
 import { nodeTls } from '@tidelog/base';
 import type { Stores } from './key-stores.ts';
+import { pemOf } from './pem.ts';
 import type { SslSettings } from './ssl-settings.ts';
 
 /** The server closes a connection whose TLS handshake takes longer than this. */
@@ -11,7 +13,7 @@ const handshakeTimeoutMs = 10_000;
 export function serverTlsOptions(ssl: SslSettings, stores: Stores): TlsOptions {
   const clientAuth = ssl.of('ssl.client.auth');
   return {
-    ...stores,
+    ...withTrustAnchors(stores),
     ...algorithms(ssl),
     requestCert: clientAuth !== 'none',
     rejectUnauthorized: clientAuth === 'required',
@@ -21,7 +23,27 @@ export function serverTlsOptions(ssl: SslSettings, stores: Stores): TlsOptions {
 
 export function clientTlsOptions(ssl: SslSettings, stores: Stores): ConnectionOptions {
   const checksNames = ssl.of('ssl.endpoint.identification.algorithm') !== '';
-  return { ...stores, ...algorithms(ssl), ...(!checksNames && { checkServerIdentity: () => undefined }) };
+  return {
+    ...withTrustAnchors(stores),
+    ...algorithms(ssl),
+    ...(!checksNames && { checkServerIdentity: () => undefined }),
+  };
+}
+
+/** OpenSSL's trust settings (X509_CERT_AUX) with the one trusted use anyExtendedKeyUsage. */
+const trustedForAnyUse = Buffer.from('300830060604551d2500', 'hex');
+
+/**
+ * Makes every certificate of the truststore a trust anchor, as in Java. OpenSSL accepts only a self-signed one, unless
+ * it carries trust settings. Node's `allowPartialTrustChain` is no alternative, because servers ignore it.
+ */
+function withTrustAnchors(stores: Stores): Stores {
+  const anchorOf = (pem: string): string => {
+    const certificate = new X509Certificate(pem);
+    if (certificate.checkIssued(certificate)) return pem;
+    return pemOf('TRUSTED CERTIFICATE', Buffer.concat([certificate.raw, trustedForAnyUse]).toString('base64'));
+  };
+  return stores.ca === undefined ? stores : { ...stores, ca: stores.ca.map(anchorOf) };
 }
 
 const versions: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
