@@ -9,8 +9,7 @@
 # Schema registry: http://localhost:8081 on the host, and http://broker-1:8081 in other containers.
 # Console: http://localhost:8090. Unless you set ADMIN_TOKEN, broker-1 generates a token at its first start:
 #
-#   docker compose logs broker-1 | grep token=                           the sign-in link
-#   docker compose exec broker-1 cat /var/lib/kafka/data/admin.token     the token
+#   docker compose exec broker-1 cat /var/lib/kafka/data/admin.token
 #
 # Dashboards: http://localhost:9400. Alerts: http://localhost:9090/alerts (docs/operate/monitoring.md).
 

@@ -416,6 +416,7 @@ groups:
         expr: >-
           group by (kafka_cluster, instance, group, topic, cause) (
             label_replace(up{job="tidelog"} == 1 unless on (kafka_cluster, instance) tidelog_health_findings{job="tidelog"}, "cause", "findings-missing", "", "")
+            or label_replace(max by (kafka_cluster) (tidelog_named_series_withheld{job="tidelog"}), "cause", "series-withheld", "", "")
             or label_replace(
               max by (kafka_cluster) (
                 kafka_controller_kafkacontroller_activebrokercount{job="tidelog"} unless on (kafka_cluster, instance) node:tidelog_isolated{job="tidelog"}

@@ -127,7 +127,7 @@ done
 [[ $scraped == *'"3"'* ]] || fail "Prometheus does not scrape all brokers within a minute: $scraped"
 echo "compose healthy_s=$healthy_s scraped_s=$(since "$started")"
 token=$(docker exec "$(container broker-1)" cat /var/lib/kafka/data/admin.token) || fail 'no admin token was generated'
-[[ $(docker logs "$(container broker-1)" 2>&1) == *"http://localhost:8090/#token=$token"* ]] || fail 'no sign-in link was logged'
+[[ $(docker logs "$(container broker-1)" 2>&1) != *"$token"* ]] || fail 'the admin token was logged'
 code=$(curl -s -o /dev/null -w '%{http_code}' -H "authorization: Bearer $token" localhost:8090/api/cluster)
 [ "$code" = 200 ] || fail "the console returned status $code"
 code=$(curl -s -o /dev/null -w '%{http_code}' localhost:8090/api/cluster)

@@ -37,5 +37,11 @@ export type {
   PeerPurpose,
   PeerSendOptions,
 } from './outbound/channels.ts';
-export { authenticated, challenge, failed, type ServerStep } from './sasl/core/server-exchange.ts';
+export {
+  authenticated,
+  challenge,
+  failed,
+  type CredentialStatus,
+  type ServerStep,
+} from './sasl/core/server-exchange.ts';
 export { FrameReader } from './socket/frame.ts';

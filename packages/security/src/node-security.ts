@@ -32,7 +32,9 @@ export class NodeSecurity {
     const { reader, sasl: settings } = config;
     try {
       const sasl = await NodeSasl.open({ world, logger, reader, settings });
-      return new NodeSecurity(config.securityProtocols, await NodeTls.open(options), sasl);
+      const tls = await NodeTls.open(options);
+      sasl.watchUsersFile();
+      return new NodeSecurity(config.securityProtocols, tls, sasl);
     } catch (error) {
       throw error instanceof ConfigError ? new SettingsError([error]) : error;
     }
@@ -92,5 +94,6 @@ export class NodeSecurity {
 
   close(): void {
     this.#tls.close();
+    this.#sasl.close();
   }
 }

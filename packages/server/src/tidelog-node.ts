@@ -34,7 +34,7 @@ import { createDeferredHttp } from './http/http-endpoint.ts';
 import { formatNode, isOnlyController, isSoleStaticVoter } from './storage/initial-voters.ts';
 import { hasKafkaMetadata } from './storage/kafka-metadata.ts';
 import { countedNetwork } from './links/counted-network.ts';
-import { maxResponseBytes } from './links/peers.ts';
+import { maxResponseBytes, viaOwnController } from './links/peers.ts';
 import { nodeIdOf } from './logging/logging.ts';
 import { ClusterMetrics } from './metrics/cluster-metrics.ts';
 import { exposeLogStore } from './metrics/log-metrics.ts';
@@ -104,9 +104,7 @@ export class TidelogNode {
       const http = createDeferredHttp({
         ...options,
         unreadResponses,
-        maxScrapeBytes: () => config.settings.current['prometheus.max.scrape.bytes'],
-        metricsToken: config.settings.current['http.metrics.token'] ?? undefined,
-        failedDelayMs: config.settings.current['connection.failed.authentication.delay.ms'],
+        config,
         listener,
         notReady: () => notReady(),
         findings: () => findings(),
@@ -216,7 +214,7 @@ async function assemble(
   const toControllers = security.outbound(config.controllerListenerNames[0] ?? '');
   const connectionsFor = (purpose: string, { onLost, traffic }: LinkOptions = {}): Connections => {
     const clientId = `node-${config.nodeId}-${purpose}`;
-    const network = traffic === undefined ? world.network : countedNetwork(world.network, traffic);
+    const network = viaOwnController(traffic ? countedNetwork(world.network, traffic) : world.network, config);
     const options = { world: { ...world, network }, logger, clientId, security: toControllers, maxResponseBytes };
     const connections = new Connections({ ...options, ...(onLost !== undefined && { onLost }) });
     onStop(() => connections.close());

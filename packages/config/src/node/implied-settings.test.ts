@@ -19,3 +19,22 @@ test.each<[string, string, Record<string, string>]>([
   const implied = withImpliedSettings(new Map(Object.entries(settings))).get('log.flush.before.ack');
   expect(implied ?? String(defaultSettings['log.flush.before.ack'])).toBe(expected);
 });
+
+const local = 'PLAINTEXT://localhost:9092';
+const everywhere = 'PLAINTEXT://:9092';
+const openHttp = 'http://0.0.0.0:8080';
+const broker = { 'process.roles': 'broker', 'node.id': '4' };
+
+test.each<[string, string, string | undefined, Record<string, string>]>([
+  ['a node without settings', local, undefined, {}],
+  ['a node that advertises the loopback', local, undefined, { 'advertised.listeners': 'PLAINTEXT://[::1]:9092' }],
+  ['a node that advertises another host', everywhere, undefined, { 'advertised.listeners': 'PLAINTEXT://one:9092' }],
+  ['an explicit listener', everywhere, undefined, { listeners: everywhere }],
+  ['the image', everywhere, openHttp, { 'listeners.default.all.interfaces': 'true' }],
+  ['a cluster on one machine', local, undefined, { ...broker, [voters]: '1@localhost:9093,2@127.0.0.1:9095' }],
+  ['a static quorum on several hosts', everywhere, openHttp, { ...broker, [voters]: '1@a:9093,2@b:9093' }],
+  ['a dynamic quorum on several hosts', everywhere, openHttp, { ...broker, [servers]: 'controllers:9093' }],
+])('%s binds %s, and the HTTP default is %s', (_, listener, http, settings) => {
+  const implied = withImpliedSettings(new Map(Object.entries(settings)));
+  expect([implied.get('listeners')?.split(',')[0], implied.get('http.listeners')]).toEqual([listener, http]);
+});

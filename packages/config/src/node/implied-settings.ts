@@ -5,6 +5,7 @@
  */
 import { parse } from 'dot-properties';
 import { ConfigError } from '../config-value.ts';
+import { withDefaultListeners } from './default-listeners.ts';
 import { withMemoryBudgets } from './memory-budgets.ts';
 import type { Properties } from './properties.ts';
 
@@ -25,7 +26,8 @@ transaction.state.log.min.isr = 1
 export function withImpliedSettings(texts: Properties): Properties {
   const older = texts.get('broker.id');
   const named = older === undefined ? texts : new Map([['node.id', older], ...texts]);
-  const complete = isSingleNode(texts) ? withController(named) : named;
+  const listening = withDefaultListeners(named, { isSingleNode: isSingleNode(texts) });
+  const complete = isSingleNode(texts) ? withController(listening) : listening;
   return withMemoryBudgets(withShareStateReplicas(complete));
 }
 
@@ -50,11 +52,11 @@ export function impliedListenerOf(texts: Properties): string | undefined {
 }
 
 /**
- * Explains how to convert a configuration for ZooKeeper mode. `texts` must include the implied settings.
+ * Explains how to convert a configuration for ZooKeeper mode.
  * @throws {ConfigError} if the node has a ZooKeeper address instead of roles.
  */
 export function rejectZookeeperMode(texts: Properties): void {
-  if (!texts.has('zookeeper.connect') || texts.has('process.roles')) return;
+  if (!texts.has('zookeeper.connect') || texts.has('process.roles') || isSingleNode(texts)) return;
   // Confluent's image derives missing listeners from the advertised ones.
   const derived = texts.has('listeners') ? undefined : texts.get('advertised.listeners');
   const listeners = derived?.replaceAll(/:\/\/[^,]*:/g, '://:');
@@ -79,7 +81,7 @@ function isSingleNode(texts: Properties): boolean {
  * other listener uses.
  */
 function withController(texts: Properties): Properties {
-  const listeners = texts.get('listeners') ?? 'PLAINTEXT://:9092';
+  const listeners = texts.get('listeners') ?? '';
   const protocols = texts.get('listener.security.protocol.map');
   const settings = new Map([...Object.entries(singleNodeDefaults), ...texts]);
   let [, host = '', port = ''] = controllerAddress.exec(listeners) ?? [];
@@ -91,9 +93,6 @@ function withController(texts: Properties): Properties {
   settings.set('controller.quorum.voters', `${settings.get('node.id')}@${host}:${port}`);
   if (protocols !== undefined && !/(^|,)\s*CONTROLLER:/.test(protocols)) {
     settings.set('listener.security.protocol.map', `${protocols},CONTROLLER:PLAINTEXT`);
-  }
-  if (!texts.has('listeners') && !texts.has('advertised.listeners')) {
-    settings.set('advertised.listeners', 'PLAINTEXT://localhost:9092');
   }
   return settings;
 }

@@ -7,6 +7,8 @@ import {
   Deadlines,
   PerClientLog,
   RateLimitedLog,
+  Scheduler,
+  type Steps,
   type ListeningSocket,
   type Logger,
   type Metrics,
@@ -63,6 +65,9 @@ export interface KafkaListenerOptions {
 const defaultGraceMs: Millis = 5000;
 let lastConnectionId = 0;
 
+/** One pass over the connections covers all changes to credentials within this time. */
+const credentialCheckDelayMs: Millis = 1000;
+
 export class KafkaListener {
   readonly #options: KafkaListenerOptions;
   readonly #limits: NetworkLimits;
@@ -76,6 +81,7 @@ export class KafkaListener {
   #delayMs: Millis = 0;
   #listening: ListeningSocket | undefined;
   #stopping = false;
+  #isCredentialCheckDue = false;
   #onEmpty: (() => void) | undefined;
 
   constructor(options: KafkaListenerOptions) {
@@ -125,6 +131,7 @@ export class KafkaListener {
     const backlog = this.#limits.socketListenBacklogSize;
     const options = { host, port, backlog, onError, tls: tls?.options, handshakeDelayMs };
     this.#listening = await world.network.listen(options, (socket) => this.#onConnection(socket));
+    this.#options.sasl?.changes?.subscribe(() => this.#checkCredentialsSoon());
     logger.info({ listener: name, host, port: this.port }, 'listening');
   }
 
@@ -140,6 +147,22 @@ export class KafkaListener {
     await this.#untilEmpty(graceMs);
     for (const connection of this.#connections) connection.close();
     this.#shared.deadlines.close();
+  }
+
+  #checkCredentialsSoon(): void {
+    if (this.#isCredentialCheckDue || this.#stopping) return;
+    this.#isCredentialCheckDue = true;
+    this.#shared.deadlines.after(credentialCheckDelayMs, () => {
+      this.#isCredentialCheckDue = false;
+      void Scheduler.of(this.#options.world).run(this.#checkCredentials());
+    });
+  }
+
+  *#checkCredentials(): Steps {
+    for (const connection of this.#connections) {
+      connection.authenticator?.checkCredentials();
+      yield;
+    }
   }
 
   #untilEmpty(withinMs: Millis): Promise<void> {

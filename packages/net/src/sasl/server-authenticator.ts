@@ -4,13 +4,13 @@
  * connection.failed.authentication.delay.ms to slow down password guessing, and the connection is then closed. Until it
  * has authenticated, a client is limited to one small request at a time.
  */
-import type { Chunks, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/base';
+import type { Chunks, Deadline, Deadlines, Millis, RateLimitedLog, World } from '@tidelog/base';
 import { ErrorCode, SaslAuthenticate, type ResponseInputOf, type SaslHandshake } from '@tidelog/protocol';
 import type { NetworkMetrics } from '../network-metrics.ts';
 import type { Peer } from '../peer.ts';
 import { RejectedRequestError } from '../rejected-request-error.ts';
 import { SaslSession } from './core/sasl-session.ts';
-import type { ServerStep } from './core/server-exchange.ts';
+import type { CredentialStatus, ServerStep } from './core/server-exchange.ts';
 import type { ServerExchange, ServerMechanism } from './mechanism.ts';
 import type { PendingAuthentication, PendingAuthentications } from './pending-authentications.ts';
 import { toSaslRequest } from './raw-tokens.ts';
@@ -24,6 +24,13 @@ export interface ListenerSasl {
   readonly maxReceiveBytes: number;
   /** connection.failed.authentication.delay.ms */
   readonly failedDelayMs: Millis;
+  /** Set if credentials can change while the listener runs. */
+  readonly changes?: {
+    /** sasl.password.change.grace.ms */
+    readonly graceMs: Millis;
+    /** Registers a function to call whenever the status of a session's credentials may have changed. */
+    readonly subscribe: (onChange: () => void) => void;
+  };
 }
 
 export interface SaslServerAuthenticatorOptions {
@@ -56,6 +63,9 @@ export class SaslServerAuthenticator implements PendingAuthentication {
   readonly #state: SaslSession;
   #usesRawTokens = false;
   #exchange: ServerExchange | undefined;
+  #credentialStatus: (() => CredentialStatus) | undefined;
+  /** Set while the session continues with a replaced password. */
+  #graceEnd: Deadline | undefined;
 
   constructor(options: SaslServerAuthenticatorOptions) {
     this.#options = options;
@@ -144,6 +154,30 @@ export class SaslServerAuthenticator implements PendingAuthentication {
   /** Stops tracking the connection as pending after it has closed. */
   onClosed(): void {
     this.#options.pendingAuthentications.remove(this);
+    this.#cancelGrace();
+  }
+
+  /** Closes the connection if its user was deleted, or after the grace period if its password was replaced. */
+  checkCredentials(): void {
+    const { deadlines, sasl } = this.#options;
+    const status = this.#credentialStatus?.() ?? 'valid';
+    if (status === 'valid') return this.#cancelGrace();
+    if (status === 'deleted') return this.#revoke('its user or delegation token was deleted');
+    const reason = 'its password was replaced, and sasl.password.change.grace.ms has passed';
+    this.#graceEnd ??= deadlines.after(sasl.changes?.graceMs ?? 0, () => this.#revoke(reason));
+  }
+
+  #cancelGrace(): void {
+    this.#options.deadlines.cancel(this.#graceEnd);
+    this.#graceEnd = undefined;
+  }
+
+  #revoke(reason: string): void {
+    const { log, peer, close } = this.#options;
+    const { connectionId, listenerName, remoteAddress } = peer;
+    const fields = { connectionId, listenerName, remoteAddress, principal: this.#state.principal };
+    log.write('info', 'revocation', fields, `closed a connection because ${reason}`);
+    close();
   }
 
   abortAuthentication(reason: string): void {
@@ -159,6 +193,8 @@ export class SaslServerAuthenticator implements PendingAuthentication {
     if (typeof lifetimeMs === 'string') return this.#fail({ detail: lifetimeMs });
     metrics.successfulAuthentications.add(1, { listener: peer.listenerName });
     pendingAuthentications.remove(this);
+    this.#credentialStatus = step.status;
+    this.#cancelGrace();
     onAuthenticated({ principal, isByToken });
     return {
       errorCode: ErrorCode.NONE,

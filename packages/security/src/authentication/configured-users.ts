@@ -28,7 +28,7 @@ const jaasConfig = 'sasl.jaas.config';
 
 export class ConfiguredUsers {
   readonly #reader: ConfigReader;
-  readonly #users: ReadonlyMap<string, string>;
+  #users: ReadonlyMap<string, string>;
   readonly #entries: ReadonlyMap<string, readonly JaasLoginModule[]>;
 
   /** Throws a ConfigError if `sasl.users.file` or `sasl.jaas.file` cannot be read or parsed. */
@@ -42,13 +42,21 @@ export class ConfiguredUsers {
       if (path === null) return undefined;
       return withConfigError(key, `cannot read ${path}`, () => parse(disk.readFile(path, maxTextFileBytes), path));
     };
-    const users = read('sasl.users.file', (bytes, path) => parseUsers(decodeProperties(bytes, path), path));
-    this.#users = passwordsOf('sasl.users.file', users ?? []);
+    this.#users = read('sasl.users.file', parseUsersFile) ?? new Map();
     this.#entries =
       read('sasl.jaas.file', (bytes, path) => {
         return parseJaasFile(decodeText(bytes, path, { withoutComments: withoutJaasComments }));
       }) ?? new Map();
     for (const { options } of [...this.#entries.values()].flat()) checkJaasPasswords('sasl.jaas.file', options);
+  }
+
+  /**
+   * Replaces the users of `sasl.users.file`, and returns whether any has changed. The users in `kept` stay as they are.
+   */
+  replaceFileUsers(users: ReadonlyMap<string, string>, kept: ReadonlySet<string>): boolean {
+    const before = this.#users;
+    this.#users = new Map([...users, ...[...before].filter(([user]) => kept.has(user))]);
+    return before.size !== this.#users.size || [...before].some(([user, one]) => this.#users.get(user) !== one);
   }
 
   /** Returns the JAAS login module entry for a listener and mechanism, or undefined if none is configured. */
@@ -106,6 +114,11 @@ export class ConfiguredUsers {
   }
 }
 
+/** Returns the passwords of a users file, by user name. Throws if the file is invalid. */
+export function parseUsersFile(bytes: Buffer, path: string): Map<string, string> {
+  return passwordsOf('sasl.users.file', parseUsers(decodeProperties(bytes, path), path));
+}
+
 function passwordsOf(key: string, users: ReturnType<typeof parseUsers>): Map<string, string> {
   // The message does not name the user, because a malformed line may be a password.
   for (const { value, place } of users) checkPassword(key, () => `the password in ${place()}`, value);
@@ -138,6 +151,7 @@ function withConfigError<T>(key: string, problem: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
+    if (error instanceof ConfigError) throw error;
     throw new ConfigError(key, `${key}: ${problem}: ${errorMessage(error)}`);
   }
 }

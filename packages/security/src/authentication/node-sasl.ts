@@ -5,10 +5,20 @@
  * SCRAM credentials are normally stored in the metadata log. Users from the static configuration can authenticate
  * before the metadata is loaded. The nodes rely on this, because they must authenticate to each other to form the
  * quorum.
+ *
+ * A session ends when its credentials are revoked. The user that this node authenticates as is exempt, and keeps its
+ * entry of the users file until the node restarts, because the nodes could not reconnect to each other otherwise.
  */
-import { must } from '@tidelog/base';
+import { mapConcurrently, must, type PeriodicTask } from '@tidelog/base';
 import { emptyMetadataImage, type MetadataImage } from '@tidelog/metadata';
-import type { ClientMechanism, ListenerSasl, ServerExchange, ServerMechanism } from '@tidelog/net';
+import type {
+  ClientMechanism,
+  CredentialStatus,
+  ListenerSasl,
+  ServerExchange,
+  ServerMechanism,
+  ServerStep,
+} from '@tidelog/net';
 import { bearerClient, plainClient, scramClient } from '../sasl/client-mechanisms.ts';
 import { jaasWarnings } from '../sasl/core/jaas.ts';
 import {
@@ -25,13 +35,27 @@ import { NodeOAuth, type NodeSaslOptions } from './node-oauth.ts';
 import { createPrivateMechanisms, type PrivateMechanisms } from './private-listener.ts';
 import { tokenSecretOf, type SaslMechanism } from './sasl-settings.ts';
 import { UserAuthenticator, type UserSource } from './user-authenticator.ts';
+import { watchUsersFile } from './users-file-watch.ts';
+
+interface StaticUser {
+  readonly password: string;
+  /** Undefined for PLAIN. */
+  readonly scram: ScramCredential | undefined;
+}
+
+/** Deriving a credential takes a few milliseconds of the thread pool, which disk I/O needs too. */
+const maxConcurrentDerivations = 4;
 
 export class NodeSasl {
   readonly oauth: NodeOAuth;
   readonly #options: NodeSaslOptions;
   readonly #users: ConfiguredUsers;
-  /** SCRAM credentials of the statically configured users, keyed by `<listener> <mechanism>` and then by user name. */
-  readonly #salted = new Map<string, ReadonlyMap<string, ScramCredential>>();
+  /** The statically configured users, keyed by `<listener> <mechanism>` and then by user name. */
+  readonly #static = new Map<string, ReadonlyMap<string, StaticUser>>();
+  /** The users that this node authenticates as. */
+  readonly #nodeUsers = new Set<string>();
+  readonly #subscribers: (() => void)[] = [];
+  #watch: PeriodicTask | undefined;
   /** The latest metadata image, which supplies the dynamically created SCRAM users and the delegation tokens. */
   #image: MetadataImage = emptyMetadataImage;
   /**
@@ -56,7 +80,29 @@ export class NodeSasl {
   }
 
   onMetadata(image: MetadataImage): void {
+    const hasChanged = image.scram !== this.#image.scram || image.delegationTokens !== this.#image.delegationTokens;
     this.#image = image;
+    if (hasChanged) this.#notify();
+  }
+
+  /** Reloads `sasl.users.file` until `close` is called. */
+  watchUsersFile(): void {
+    const path = this.#options.reader.get('sasl.users.file');
+    if (path === null) return;
+    this.#watch = watchUsersFile(this.#options, path, async (users) => {
+      if (!this.#users.replaceFileUsers(users, this.#nodeUsers)) return;
+      await this.#loadStaticUsers();
+      this.#notify();
+      this.#options.logger.info({ path, users: users.size }, 'reloaded sasl.users.file');
+    });
+  }
+
+  close(): void {
+    this.#watch?.stop();
+  }
+
+  #notify(): void {
+    for (const onChange of this.#subscribers) onChange();
   }
 
   /**
@@ -75,6 +121,10 @@ export class NodeSasl {
       maxReauthMs: (mechanism) => reader.get(reader.saslKeyFor({ listener, mechanism }, 'connections.max.reauth.ms')),
       maxReceiveBytes: reader.get(reader.keyFor(listener, 'sasl.server.max.receive.size')),
       failedDelayMs: reader.get('connection.failed.authentication.delay.ms'),
+      changes: {
+        graceMs: reader.get('sasl.password.change.grace.ms'),
+        subscribe: (onChange) => void this.#subscribers.push(onChange),
+      },
     };
   }
 
@@ -99,24 +149,53 @@ export class NodeSasl {
   }
 
   #source(listener: string, mechanism: SaslMechanism): UserSource {
-    if (mechanism === 'PLAIN') return { kind: 'plain', passwords: this.#users.passwords(listener, mechanism) };
+    const key = `${listener} ${mechanism}`;
+    const staticUser = (user: string): StaticUser | undefined => this.#static.get(key)?.get(user);
+    if (mechanism === 'PLAIN') return { kind: 'plain', passwords: { get: (user) => staticUser(user)?.password } };
     if (mechanism === 'OAUTHBEARER') return { kind: 'bearer', check: this.oauth.validator(listener) };
-    const salted = this.#salted.get(`${listener} ${mechanism}`);
     const number = scramNumbers[mechanism];
     const credentialOf = (user: string): ScramCredential | undefined =>
-      this.#image.scram.get(number, user) ?? salted?.get(user);
+      this.#image.scram.get(number, user) ?? staticUser(user)?.scram;
     return { kind: 'scram', mechanism, credentialOf };
   }
 
   #mechanism(listener: string, name: SaslMechanism, firstImage?: FirstImage): ServerMechanism {
     const source = this.#source(listener, name);
-    if (source.kind === 'plain') return plainMechanism((user) => source.passwords.get(user));
+    if (source.kind === 'plain') {
+      const passwordOf = (user: string): string | undefined => source.passwords.get(user);
+      return this.#revocable(plainMechanism(passwordOf), passwordOf);
+    }
     if (source.kind === 'bearer') return bearerMechanism(source.check);
     const { mechanism, credentialOf } = source;
     const users = { credentialOf, secret: this.#secret };
     const { random } = this.#options.world;
     const scram = scramMechanism(mechanism, { users, tokens: this.#tokens(mechanism), random });
-    return firstImage === undefined ? scram : afterFirstImage(scram, firstImage);
+    const revocable = this.#revocable(scram, (user) => credentialOf(user)?.storedKey.toString('base64'));
+    return firstImage === undefined ? revocable : afterFirstImage(revocable, firstImage);
+  }
+
+  /** Adds the status of the password to a successful exchange. `secretOf` returns a value that changes with it. */
+  #revocable(mechanism: ServerMechanism, secretOf: (user: string) => string | undefined): ServerMechanism {
+    const withStatus = (step: ServerStep): ServerStep => {
+      if (step.kind !== 'authenticated') return step;
+      const user = step.principal.slice('User:'.length);
+      if (this.#nodeUsers.has(user)) return step;
+      const used = secretOf(user);
+      const status = (): CredentialStatus => {
+        const current = secretOf(user);
+        if (current === undefined) return 'deleted';
+        return current === used ? 'valid' : 'replaced';
+      };
+      return { ...step, status };
+    };
+    const wrap = (exchange: ServerExchange): ServerExchange => ({
+      respond: (message) => {
+        const step = exchange.respond(message);
+        // Only an exchange with a delegation token is asynchronous, and the token has its own status.
+        return step instanceof Promise ? step : withStatus(step);
+      },
+    });
+    return { name: mechanism.name, begin: () => wrap(mechanism.begin()) };
   }
 
   /** Returns the delegation token lookup for SCRAM, or undefined if delegation tokens are disabled. */
@@ -128,7 +207,8 @@ export class NodeSasl {
       const token = this.#image.delegationTokens.get(tokenId);
       if (token === undefined || token.expirationTimestamp <= world.clock.wall()) return undefined;
       const credential = await secret.credentialOf(token, mechanism);
-      return { credential, owner: token.owner, expiresAt: token.expirationTimestamp };
+      const status = (): CredentialStatus => (this.#image.delegationTokens.get(tokenId) ? 'valid' : 'deleted');
+      return { credential, owner: token.owner, expiresAt: token.expirationTimestamp, status };
     };
   }
 
@@ -146,26 +226,38 @@ export class NodeSasl {
     for (const warning of warnings) logger.warn({}, warning);
   }
 
-  /** Derives SCRAM credentials from the configured passwords, which takes a few milliseconds per password. */
   async #prepare(): Promise<void> {
     const { settings, world } = this.#options;
     // Fail at startup if this node lacks the credentials to authenticate to other nodes.
-    for (const listener of settings.outbound.keys()) this.outbound(listener);
+    for (const [listener, mechanism] of settings.outbound) {
+      this.outbound(listener);
+      if (mechanism !== 'OAUTHBEARER') this.#nodeUsers.add(this.#users.nodeCredentials(listener, mechanism).username);
+    }
     this.#secret = world.random.bytes(32);
     if (settings.privateListener !== undefined) this.#private = await createPrivateMechanisms(world.random);
+    await this.#loadStaticUsers();
+  }
+
+  /** Derives a SCRAM credential only for a new password, so that the sessions of the other users stay valid. */
+  async #loadStaticUsers(): Promise<void> {
+    const { settings, world } = this.#options;
     for (const [listener, offered] of settings.inbound) {
       for (const mechanism of offered) {
-        if (mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER') continue;
+        if (mechanism === 'OAUTHBEARER') continue;
         const passwords = new Map(this.#users.passwords(listener, mechanism));
-        if (settings.outbound.get(listener) === mechanism) {
+        if (mechanism !== 'PLAIN' && settings.outbound.get(listener) === mechanism) {
           const { username, password } = this.#users.nodeCredentials(listener, mechanism);
           passwords.set(username, password);
         }
-        const salted = Array.from(passwords, async ([user, password]) => {
+        const key = `${listener} ${mechanism}`;
+        const users = await mapConcurrently([...passwords], maxConcurrentDerivations, async ([user, password]) => {
+          const before = this.#static.get(key)?.get(user);
+          if (before?.password === password) return [user, before] as const;
+          if (mechanism === 'PLAIN') return [user, { password, scram: undefined }] as const;
           const salting = { salt: world.random.bytes(16), iterations: storedIterations.min };
-          return [user, await scramCredential(mechanism, password, salting)] as const;
+          return [user, { password, scram: await scramCredential(mechanism, password, salting) }] as const;
         });
-        this.#salted.set(`${listener} ${mechanism}`, new Map(await Promise.all(salted)));
+        this.#static.set(key, new Map<string, StaticUser>(users));
       }
     }
   }

@@ -11,7 +11,7 @@ import { isSameSecret } from '../secret-comparison.ts';
 
 /** The users of one mechanism on one listener. */
 export type UserSource =
-  | { readonly kind: 'plain'; readonly passwords: ReadonlyMap<string, string> }
+  | { readonly kind: 'plain'; readonly passwords: Pick<ReadonlyMap<string, string>, 'get'> }
   | {
       readonly kind: 'scram';
       readonly mechanism: ScramMechanism;
@@ -52,8 +52,9 @@ export class UserAuthenticator {
     if (password === '') return { rejected: 'empty password' };
     const principal = `User:${user}`;
     for (const source of this.#sources) {
-      if (source.kind === 'plain' && isSameSecret(password, source.passwords.get(user) ?? '')) {
-        return { principal, isValid: () => true };
+      if (source.kind === 'plain') {
+        const isValid = (): boolean => isSameSecret(password, source.passwords.get(user) ?? '');
+        if (isValid()) return { principal, isValid };
       }
       if (source.kind !== 'scram') continue;
       // Derive a credential for unknown users too, so that timing does not reveal which users exist.

@@ -4,6 +4,7 @@ import {
   authenticated,
   challenge,
   failed,
+  type CredentialStatus,
   type ServerExchange,
   type ServerMechanism,
   type ServerStep,
@@ -38,6 +39,7 @@ interface ScramToken {
   readonly owner: string;
   /** The expiry time in milliseconds since the Unix epoch. */
   readonly expiresAt: number;
+  readonly status?: () => CredentialStatus;
 }
 
 export function scramMechanism(name: ScramMechanism, options: ScramOptions): ServerMechanism {
@@ -86,8 +88,9 @@ class ScramExchange implements ServerExchange {
   async #verify(step: ServerStep, tokenId: string): Promise<ServerStep> {
     const token = await this.#options.tokens?.(tokenId);
     if (token === undefined) return failed('unknown or expired delegation token', tokenId);
-    const { owner, expiresAt } = token;
-    return step.kind === 'authenticated' ? { ...step, principal: owner, expiresAt, isByToken: true } : step;
+    const { owner, expiresAt, status } = token;
+    if (step.kind !== 'authenticated') return step;
+    return { ...step, principal: owner, expiresAt, isByToken: true, ...(status && { status }) };
   }
 }
 

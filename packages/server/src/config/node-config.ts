@@ -68,7 +68,7 @@ export interface NodeConfig extends SecurityConfig {
 export function nodeConfigOf(texts: Properties): NodeConfig {
   const reader = new ConfigReader(withImpliedSettings(texts), texts);
   const checks = new Checks();
-  checks.run(() => rejectZookeeperMode(reader.texts));
+  checks.run(() => rejectZookeeperMode(texts));
   const roles = checks.run(() => rolesOf(reader));
   const nodeId = checks.run(() => nodeIdOf(reader));
   const controllerListenerNames = checks.run(() => controllerListenerNamesOf(reader));

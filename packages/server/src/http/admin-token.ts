@@ -9,7 +9,7 @@ const fileKey = 'admin.token.file';
 
 /**
  * Returns the token, or undefined if none is configured or the node has no console. If the token file does not exist,
- * generates a token, stores it and logs a sign-in link. Throws a SettingsError if the file is unusable.
+ * generates a token, stores it and logs the path. Throws a SettingsError if the file is unusable.
  */
 export function loadAdminToken({ disk, random }: World, logger: Logger, config: NodeConfig): string | undefined {
   const { settings, adminListener } = config;
@@ -27,12 +27,7 @@ export function loadAdminToken({ disk, random }: World, logger: Logger, config: 
     const token = random.bytes(32).toString('base64url');
     disk.makeDirectory(dirname(path));
     disk.replaceFile(path, Buffer.from(`${token}\n`), { isPrivate: true });
-    const { host, port, isSecure } = adminListener;
-    const urlHost = host.includes(':') ? `[${host}]` : host;
-    const name = ['', '0.0.0.0', '::'].includes(host) ? 'localhost' : urlHost;
-    // Put the token in the URL fragment, which browsers do not send, so that it does not reach a proxy's access log.
-    const link = `${isSecure ? 'https' : 'http'}://${name}:${port}/#token=${token}`;
-    logger.info({ path }, `generated an admin token. Sign in to the console at ${link} (logged only once)`);
+    logger.info({ path }, `generated an admin token. To sign in to the console, enter the contents of ${path}`);
     return token;
   } catch (error) {
     throw error instanceof DiskError ? invalid(`cannot read or create the file: ${error.message}`) : error;

@@ -5,10 +5,11 @@
  * so that `/readyz` can report why.
  */
 import { Readable } from 'node:stream';
-import { addressText, PerClientLog, type Logger, type World } from '@tidelog/base';
+import { addressText, isLoopback, PerClientLog, type Logger, type World } from '@tidelog/base';
 import { abridged, redacted, type Finding } from '@tidelog/operations';
 import {
   canonicalHost,
+  checkOrigin,
   httpsOptions,
   isSameSecret,
   listen,
@@ -17,6 +18,8 @@ import {
   type UnreadResponses,
 } from '@tidelog/security';
 import type { FastifyInstance, FastifyRequest, onRequestHookHandler } from 'fastify';
+import type { NodeConfig } from '../config/node-config.ts';
+import { allowedHostsOf } from './allowed-hosts.ts';
 import type { MetricsRegistry } from '../metrics/metrics-registry.ts';
 import { MetricsExporter } from '../metrics/metrics-exporter.ts';
 
@@ -25,12 +28,7 @@ interface HttpOptions {
   readonly logger: Logger;
   readonly listener: HttpListener;
   readonly metrics: MetricsRegistry;
-  /** prometheus.max.scrape.bytes */
-  readonly maxScrapeBytes: () => number;
-  /** http.metrics.token */
-  readonly metricsToken: string | undefined;
-  /** connection.failed.authentication.delay.ms */
-  readonly failedDelayMs: number;
+  readonly config: NodeConfig;
   readonly unreadResponses: UnreadResponses;
   /** Returns the reason why the node is not ready, or undefined if it is ready. */
   readonly notReady: () => Promise<string | undefined>;
@@ -77,7 +75,8 @@ export function createDeferredHttp(options: DeferredHttpOptions): { open(): void
 
 async function startHttp(options: HttpOptions): Promise<HttpEndpoint> {
   const { fastify } = (await import('fastify')).default;
-  const { listener, metrics, world, logger, maxScrapeBytes: maxBytes } = options;
+  const { listener, metrics, world, logger, config } = options;
+  const maxBytes = (): number => config.settings.current['prometheus.max.scrape.bytes'];
   const app = fastify({ forceCloseConnections: true, ...httpsOptions(listener) });
   options.unreadResponses.limit(app, 'http');
   addRoutes(app, options, await MetricsExporter.open(metrics, world, { maxBytes, logger }));
@@ -88,8 +87,8 @@ const maxWarningsPerCause = 3;
 
 function addRoutes(app: FastifyInstance, options: HttpOptions, exporter: MetricsExporter): void {
   const { notReady, findings } = options;
-  app.get('/metrics', { onRequest: requireMetricsToken(options) }, async (_request, reply) => {
-    const chunks = await exporter.scrape();
+  app.get('/metrics', { onRequest: guardMetrics(options) }, async (request, reply) => {
+    const chunks = await exporter.scrape({ withNames: maySeeNames(request, options) });
     const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
     return reply
       .headers({ 'content-type': exporter.contentType, 'content-length': length })
@@ -99,8 +98,8 @@ function addRoutes(app: FastifyInstance, options: HttpOptions, exporter: Metrics
   app.get('/readyz', async (request, reply) => {
     const reason = await notReady();
     const all = abridged(findings(), maxWarningsPerCause).filter(({ severity }) => severity !== 'info');
-    // Findings can name topics and groups, which the metrics token protects.
-    const found = hasMetricsToken(request, options) ? all : all.map(redacted);
+    // Findings can name topics and groups.
+    const found = maySeeNames(request, options) ? all : all.map(redacted);
     const warnings = found.length > 0 && { warnings: found.map(({ problem, remedy }) => `${problem} ${remedy}`) };
     if (reason === undefined) return reply.send({ status: 'ready', ...warnings });
     return reply.code(503).send({ status: 'not ready', reason, ...warnings });
@@ -110,20 +109,41 @@ function addRoutes(app: FastifyInstance, options: HttpOptions, exporter: Metrics
 const tokenOf = ({ headers }: FastifyRequest): string | undefined =>
   /^Bearer +(\S.*)$/i.exec(headers.authorization ?? '')?.[1];
 
-function hasMetricsToken(request: FastifyRequest, { metricsToken }: HttpOptions): boolean {
-  return metricsToken === undefined || isSameSecret(tokenOf(request) ?? '', metricsToken);
+function hasToken(request: FastifyRequest, { settings }: NodeConfig): boolean {
+  const tokens = [settings.current['http.metrics.token'], settings.current['http.metrics.names.token']];
+  return tokens.some((token) => Boolean(token) && isSameSecret(tokenOf(request) ?? '', token ?? ''));
 }
 
-function requireMetricsToken(options: HttpOptions): onRequestHookHandler {
-  const log = new PerClientLog(options.world, options.logger);
+const requiresToken = ({ settings }: NodeConfig): boolean => settings.current['http.metrics.token'] !== null;
+
+/** A website can reach a loopback listener by resolving its own name to that address (DNS rebinding). */
+function hostRejection({ headers }: FastifyRequest, { config, listener }: HttpOptions): string | undefined {
+  if (!isLoopback(listener.host)) return undefined;
+  const request = { host: headers.host, origin: undefined, site: undefined };
+  return checkOrigin(request, allowedHostsOf(config, listener))?.detail;
+}
+
+/** ACLs hide the names of topics and groups, so with an authorizer only a token reveals them. */
+function maySeeNames(request: FastifyRequest, options: HttpOptions): boolean {
+  const { config } = options;
+  if (hostRejection(request, options) !== undefined) return false;
+  return hasToken(request, config) || (config.authorizer === undefined && !requiresToken(config));
+}
+
+function guardMetrics(options: HttpOptions): onRequestHookHandler {
+  const { world, logger, config } = options;
+  const log = new PerClientLog(world, logger);
   return (request, reply, done) => {
-    if (hasMetricsToken(request, options)) return done();
+    const rejection = hostRejection(request, options);
+    if (rejection !== undefined) return void reply.code(403).send(rejection);
+    if (!requiresToken(config) || hasToken(request, config)) return done();
     const host = canonicalHost(request.socket.remoteAddress ?? '');
     const reason = tokenOf(request) === undefined ? 'no token' : 'invalid token';
     const message = 'metrics request rejected: the client must send http.metrics.token';
     log.write({ level: 'warn', client: host, key: reason, fields: { host, reason }, message });
     reply.code(401).header('www-authenticate', 'Bearer realm="tidelog"');
     const text = 'Authentication required: send the value of http.metrics.token in the header "Authorization: Bearer"';
-    options.world.timers.after(options.failedDelayMs, () => void reply.send(text));
+    const delayMs = config.settings.current['connection.failed.authentication.delay.ms'];
+    world.timers.after(delayMs, () => void reply.send(text));
   };
 }

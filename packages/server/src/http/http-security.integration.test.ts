@@ -106,7 +106,7 @@ test("the console's worker connects with the broker's TLS and SASL credentials",
   expect(await send(node.port, 'GET /api/topics', basic('alice:alice:pw'))).toEqual({ status: 200, body: '[]' });
 });
 
-test('admin.token.file is generated once, is private, and its sign-in link is logged once', async () => {
+test('admin.token.file is generated once, is private, and is not logged', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'tidelog-token-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'admin.token');
@@ -118,7 +118,39 @@ test('admin.token.file is generated once, is private, and its sign-in link is lo
   await node.opened();
   expect(await node.status('GET /api/topics')).toBe(401);
   expect(await node.status('GET /api/topics', bearer(token))).toBe(200);
-  expect(node.lines.filter(({ message }) => message.includes(`:${node.port}/#token=${token}`))).toHaveLength(1);
+  expect(node.lines.filter(({ message }) => message.includes(path))).toHaveLength(1);
+  expect(JSON.stringify(node.lines)).not.toContain(token);
+});
+
+test('on the loopback address, /metrics rejects a foreign Host header', async () => {
+  await using node = await start({ 'admin.allowed.hosts': 'proxy.example' });
+  const status = async (line: string, host: string) => (await send(node.metricsPort, line, { host })).status;
+  expect(await status('GET /metrics', 'rebound.example:8080')).toBe(403);
+  expect(await status('GET /metrics', 'localhost:8080')).toBe(200);
+  expect(await status('GET /metrics', 'proxy.example')).toBe(200);
+  expect(await status('GET /readyz', 'rebound.example:8080')).toBe(200);
+});
+
+test('with an authorizer, only a scrape with a token has the names of topics and groups', async () => {
+  await using node = await start({
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+    'http.metrics.names.token': 'scraper-token',
+    'prometheus.names': 'kafka,kafka-exporter',
+  });
+  await using kafka = new Kafka({ brokers: node.cluster.bootstrap });
+  await kafka.producer().send('secret-topic', { value: 'x' });
+  await kafka.admin.alterConsumerGroupOffsets('secret-group', { 'secret-topic': { 0: 0 } });
+  const scrape = async (headers?: Headers) => (await send(node.metricsPort, 'GET /metrics', headers)).body;
+  await expect.poll(() => scrape(bearer('scraper-token')), pollOptions).toContain('group="secret-group"');
+  const [full, ...restricted] = await Promise.all([scrape(bearer('scraper-token')), scrape(), scrape(bearer('wrong'))]);
+  expect(full).toContain('topic="secret-topic"');
+  expect(full).not.toContain('tidelog_named_series_withheld');
+  for (const body of restricted) {
+    expect(body).not.toContain('secret-');
+    expect(body).toMatch(/^tidelog_named_series_withheld 1$/m);
+    expect(body).toMatch(/^kafka_server_replicamanager_leadercount \d+$/m);
+  }
 });
 
 describe('with SASL, ACLs and tokens', () => {

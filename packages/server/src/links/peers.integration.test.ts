@@ -75,3 +75,21 @@ test.each(['PLAINTEXT', 'SSL'])('a broker reaches its own %s listener behind a m
     (await connection.send(ListOffsets, { replicaId: -1, topics })).topics[0]?.partitions[0]?.offset;
   await expect.poll(logStartOffset, { timeout: 60_000 }).toBe(2);
 });
+
+test.each(['', '0.0.0.0'])('a node with the controller host "%s" starts before its name resolves', async (wildcard) => {
+  const directory = mkdtempSync(join(tmpdir(), 'tidelog-peers-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [port, controller] = (await freePorts(2)) as [number, number];
+  await using _node = await startNode({
+    'process.roles': 'broker,controller',
+    'node.id': '1',
+    listeners: `PLAINTEXT://${host}:${port},CONTROLLER://${wildcard}:${controller}`,
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': `1@unpublished.invalid:${controller}`,
+    'log.dirs': directory,
+    'http.listeners': '',
+    'admin.listeners': '',
+  });
+  await using kafka = new Kafka({ brokers: [`${host}:${port}`] });
+  expect(await kafka.producer().send('t', { value: 'x' })).toMatchObject({ offset: 0 });
+});

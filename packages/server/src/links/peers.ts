@@ -2,6 +2,8 @@
 import { Peers } from '@tidelog/broker';
 import type { Network } from '@tidelog/base';
 import { Connection, type ConnectionSecurity, type Endpoint } from '@tidelog/net';
+import type { NodeConfig } from '../config/node-config.ts';
+import { controllerEndpoints } from '../controller-endpoints.ts';
 import type { NodeParts } from '../node-parts.ts';
 
 /**
@@ -58,4 +60,16 @@ export function viaOwnListener(network: Network, advertised: Endpoint, bound: En
       return network.connect({ ...options, host, port, tls: security.tls?.() });
     },
   };
+}
+
+/**
+ * Returns a network on which a node reaches its own controller through the loopback address, if that listens on all
+ * interfaces. The node's name may resolve only once the node is ready, as under Docker Swarm.
+ */
+export function viaOwnController(network: Network, config: NodeConfig): Network {
+  const [name] = config.controllerListenerNames;
+  const bound = config.controllerListeners.find(({ listenerName }) => listenerName === name);
+  const advertised = controllerEndpoints(config).find((endpoint) => endpoint.name === name);
+  if (bound === undefined || advertised === undefined || !loopbackOfWildcard.has(bound.host)) return network;
+  return viaOwnListener(network, advertised, bound);
 }

@@ -6,6 +6,7 @@
  */
 import { hash } from 'node:crypto';
 import {
+  getOrCreate,
   RateLimitedLog,
   registerLimit,
   Scheduler,
@@ -21,6 +22,16 @@ import type { MetricFamily, MetricsRegistry, Sample } from './metrics-registry.t
 const samplesPerBatch = 500;
 /** Without a constant `sharedLabels` object, prom-client adds a WeakMap entry per sample, doubling the CPU time. */
 const sharedLabels = {};
+
+/** The labels whose values users choose. Client IDs and transactional IDs usually contain a group's name. */
+const nameLabels = ['topic', 'queue', 'group', 'consumergroup', 'transactional_id', 'clientId', 'user'];
+const hasName = ({ labels }: Sample): boolean => nameLabels.some((label) => Boolean(labels[label]));
+
+const withheld = {
+  name: 'tidelog_named_series_withheld',
+  help: 'Present if this scrape lacks the series of topics and groups, because it has no metrics token.',
+  type: 'gauge',
+} as const;
 
 type Time = Pick<World, 'clock' | 'timers'>;
 
@@ -41,7 +52,8 @@ export class MetricsExporter {
   /** Holds prom-client's default Node.js process metrics, and each of our families while it is being rendered. */
   readonly #registry: Registry;
   #lastScrapeBytes = 0;
-  #inFlight: Promise<readonly Buffer[]> | undefined;
+  /** The scrapes in flight, with and without names. */
+  readonly #inFlight = new Map<boolean, Promise<readonly Buffer[]>>();
 
   private constructor(metrics: MetricsRegistry, world: Time, registry: Registry, { maxBytes, logger }: ScrapeLimit) {
     this.#maxBytes = maxBytes;
@@ -78,14 +90,20 @@ export class MetricsExporter {
     return this.#registry.contentType;
   }
 
-  /** Returns all metrics in the Prometheus text format, in chunks. Concurrent calls share one result. */
-  scrape(): Promise<readonly Buffer[]> {
-    return (this.#inFlight ??= this.#renderAll().finally(() => (this.#inFlight = undefined)));
+  /**
+   * Returns the metrics in the Prometheus text format, in chunks. Concurrent calls share one result. Unless
+   * `withNames` is true, it omits the series that name a topic, a group or a client.
+   */
+  scrape({ withNames = true } = {}): Promise<readonly Buffer[]> {
+    return getOrCreate(this.#inFlight, withNames, () => {
+      return this.#renderAll({ withNames }).finally(() => this.#inFlight.delete(withNames));
+    });
   }
 
-  async #renderAll(): Promise<Buffer[]> {
+  async #renderAll({ withNames }: { readonly withNames: boolean }): Promise<Buffer[]> {
     const scheduler = Scheduler.of(this.#world);
     const chunks = [Buffer.from(await this.#registry.metrics())];
+    if (!withNames) chunks.push(Buffer.from(await this.#render(withheld, [{ labels: {}, value: 1 }])));
     if (scheduler.mustYield) await scheduler.yield();
     const labels = new LabelShortener();
     let bytes = 0;
@@ -97,9 +115,10 @@ export class MetricsExporter {
       }
       let isFirst = true;
       for (const batch of batchesOf(step.samples)) {
+        const visible = withNames ? batch : batch.filter((sample) => !hasName(sample));
         const text = await this.#render(
           step,
-          batch.map((sample) => labels.shorten(sample)),
+          visible.map((sample) => labels.shorten(sample)),
         );
         const chunk = Buffer.from(isFirst ? text : withoutHeader(text));
         bytes += chunk.length;
@@ -113,7 +132,7 @@ export class MetricsExporter {
         if (scheduler.mustYield) await scheduler.yield();
       }
     }
-    this.#lastScrapeBytes = bytes;
+    if (withNames) this.#lastScrapeBytes = bytes;
     return chunks;
   }
 
@@ -125,7 +144,7 @@ export class MetricsExporter {
     this.#log.write('warn', 'truncated', { metric }, message);
   }
 
-  async #render({ name, help, type }: MetricFamily, samples: readonly Sample[]): Promise<string> {
+  async #render({ name, help, type }: Omit<MetricFamily, 'samples'>, samples: readonly Sample[]): Promise<string> {
     const values = samples.map(({ labels, value, metricName }) => ({ labels, value, metricName, sharedLabels }));
     // The registry uses only `name` and `get()`, but its types accept only prom-client's own metric classes.
     const metric = { name, get: () => ({ name, help, type, values }) } as unknown as Metric;

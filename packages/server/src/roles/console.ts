@@ -2,7 +2,7 @@ import { openAdmin } from '@tidelog/console';
 import { hasRemoteData } from '@tidelog/metadata';
 import { cordonedBrokers, type RemoteLog } from '@tidelog/operations';
 import type { AuthenticationOptions, AuthorizationContext, UnreadResponses } from '@tidelog/security';
-import { localHostName } from '../local-host-name.ts';
+import { allowedHostsOf } from '../http/allowed-hosts.ts';
 import type { NodeParts } from '../node-parts.ts';
 import type { RunningBroker } from './broker-role.ts';
 import type { SchemaRegistryRole } from './schema-registry.ts';
@@ -77,10 +77,5 @@ export function accessOptionsOf(
     users: security.usersOf(config.brokerListeners.map(({ listenerName }) => listenerName)),
     failedDelayMs: settings.current['connection.failed.authentication.delay.ms'],
   };
-  const allowedHosts = [
-    ...settings.current['admin.allowed.hosts'],
-    ...config.advertised.map((endpoint) => endpoint.host || localHostName()),
-    listener?.host ?? '',
-  ];
-  return { authentication, allowedHosts };
+  return { authentication, allowedHosts: allowedHostsOf(config, listener) };
 }

@@ -18,3 +18,13 @@ test('only the owner can access the metadata log, also after its permissions wer
   await cluster.restart(1);
   expect(accessible()).toEqual([]);
 });
+
+test('other users cannot access new data directories and files', async () => {
+  await using cluster = await createCluster({ storage: 'disk', topics: { orders: {} } });
+  const names = readdirSync(cluster.directory, { recursive: true, encoding: 'utf8' });
+  const modeOf = (name: string): number =>
+    statSync(join(cluster.directory, name), { throwIfNoEntry: false })?.mode ?? 0;
+  expect(names.some((name) => name.includes('orders-0'))).toBe(true);
+  // SQLite creates the lock file, which is empty.
+  expect(names.filter((name) => !name.includes('.lock') && (modeOf(name) & 0o007) !== 0)).toEqual([]);
+});

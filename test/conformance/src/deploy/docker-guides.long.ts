@@ -48,7 +48,7 @@ describe('docker-compose.yml', needsDocker, () => {
 
   test('the commands of the deployment guide work', async () => {
     const output = await runSection('docs/operate/deployment.md', 'Docker Compose', options);
-    expect(output).toMatch(/^hello, world$[\s\S]*billing[\s\S]*localhost:8090\/#token=/m);
+    expect(output).toMatch(/^hello, world$[\s\S]*billing[\s\S]*^[\w-]{43}$/m);
   });
 
   test.for(['localhost:9092', 'broker-1:9092'])(

@@ -405,6 +405,14 @@ export const alertScenarios: readonly Scenario[] = [
     alerts: [{ alert: 'TidelogConsumerLagHigh', labels: group, from: 10, until: 30 }],
   },
   {
+    name: 'both nodes withhold the series of topics and groups until Prometheus has the token',
+    series: {
+      'tidelog_named_series_withheld{instance="a"}': '1x29 stale',
+      'tidelog_named_series_withheld{instance="b"}': '1x29 stale',
+    },
+    alerts: [{ alert: 'TidelogMonitoringIncomplete', labels: { cause: 'series-withheld' }, from: 5, until: 30 }],
+  },
+  {
     name: 'the lag in seconds vanishes',
     series: { 'tidelog_group_lag{instance="a",group="g",topic="t"}': '7x60', [lagSeconds('a')]: '3x4 stale _x24 3x30' },
     alerts: [{ alert: 'TidelogMonitoringIncomplete', labels: group, from: 10, until: 30 }],

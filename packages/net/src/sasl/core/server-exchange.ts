@@ -1,3 +1,6 @@
+/** What has happened to the credentials of a session since it authenticated. */
+export type CredentialStatus = 'valid' | 'replaced' | 'deleted';
+
 /** The result of evaluating one SASL token on the server, for any mechanism. */
 export type ServerStep =
   /** The exchange continues: the client must respond to this challenge. */
@@ -12,6 +15,8 @@ export type ServerStep =
       readonly isByToken?: boolean;
       /** The expiry time of the client's credentials, in milliseconds since the Unix epoch. */
       readonly expiresAt?: number;
+      /** Set if the credentials can be revoked. */
+      readonly status?: () => CredentialStatus;
     }
   | {
       readonly kind: 'failed';

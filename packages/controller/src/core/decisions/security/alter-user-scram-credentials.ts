@@ -1,9 +1,9 @@
 /**
  * Applies AlterUserScramCredentials (KIP-554). The client sends a salted password, never the password itself. The
  * controller stores only the derived keys that are needed to verify an authentication. The changes for each user are
- * atomic.
+ * atomic. Deleting a user's last credential also removes its delegation tokens, with which it could still authenticate.
  */
-import type { MetadataRecord } from '@tidelog/metadata';
+import type { MetadataImage, MetadataRecord } from '@tidelog/metadata';
 import {
   checkNameLength,
   ErrorCode,
@@ -12,7 +12,7 @@ import {
   type RequestOf,
   type ResponseInputOf,
 } from '@tidelog/protocol';
-import { credentialOf, scramHashes, scramMechanisms, storedIterations } from '@tidelog/security/sasl';
+import { credentialOf, scramHashes, scramMechanisms, scramNumbers, storedIterations } from '@tidelog/security/sasl';
 import type { DecisionContext, SteppedDecision } from '../../decision.ts';
 import { mapEach } from '../../lists.ts';
 import { credentialBytes } from '../../metadata-limits.ts';
@@ -54,10 +54,19 @@ export function* decideAlterUserScramCredentials(
   const results = yield* mapEach(records.keys(), (user) => {
     return { user, errorCode: ErrorCode.NONE, errorMessage: null, ...rejections.get(user) };
   });
-  return {
-    records: [...records].flatMap(([user, changes]) => (rejections.has(user) ? [] : changes)),
-    response: { results },
-  };
+  const accepted = [...records].filter(([user]) => !rejections.has(user));
+  const deleted = new Set(accepted.flatMap(([user, all]) => (deletesUser(image, user, all) ? `User:${user}` : [])));
+  const removals: MetadataRecord[] = [];
+  for (const { tokenId, owner } of deleted.size === 0 ? [] : image.delegationTokens.values()) {
+    yield;
+    if (deleted.has(owner)) removals.push({ type: 'removeDelegationToken', tokenId });
+  }
+  return { records: [...accepted.flatMap(([, changes]) => changes), ...removals], response: { results } };
+}
+
+function deletesUser(image: MetadataImage, user: string, changes: readonly MetadataRecord[]): boolean {
+  const stored = Object.values(scramNumbers).filter((mechanism) => image.scram.get(mechanism, user) !== undefined);
+  return changes.length === stored.length && changes.every(({ type }) => type === 'removeUserScramCredential');
 }
 
 const twice = rejection(ErrorCode.DUPLICATE_RESOURCE, 'A credential cannot be altered twice in one request.');
