@@ -151,12 +151,10 @@ external:
 networkPolicy:
   # Only the cluster's own pods can reach the inter-broker and controller ports.
   enabled: true
-  # The peers that can reach the client and schema registry ports, and the metrics port. By default,
-  # all pods in all namespaces.
-  clients:
-    - namespaceSelector: {}
-  metrics:
-    - namespaceSelector: {}
+  # The peers that can reach the client and schema registry ports, and the metrics port. By default, the pods of the
+  # release's namespace, or of all namespaces if clients must authenticate. A ServiceMonitor also admits Prometheus.
+  clients: null
+  metrics: null
 
 serviceMonitor:
   # Requires the Prometheus Operator.
@@ -167,6 +165,9 @@ serviceMonitor:
   labels: {}
   relabelings: []
   metricRelabelings: []
+  # With authorization, Prometheus needs a token for the series of topics and groups. By default, the chart generates
+  # one. Otherwise, name a secret with the key "token" that exists in the namespaces of the release and the ServiceMonitor.
+  tokenSecretName: ''
 
 prometheusRule:
   # Installs Tidelog's alerts for this release. Requires the Prometheus Operator.

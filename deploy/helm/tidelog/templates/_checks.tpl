@@ -62,3 +62,17 @@ Kubernetes rejects is partly applied. An upgrade that fails here changes nothing
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* An upgrade must not cut off the pods that the installed release admits. The upgrade Job repeats this for Argo CD. */}}
+{{- define "tidelog.checkIsolation" -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (print (include "tidelog.name" .) "-installed") }}
+{{- range $port := include "tidelog.isolatedPorts" . | splitList " " | compact }}
+{{- if and $.Release.IsUpgrade (not (contains $port (dig "data" "isolated" "" $installed))) }}
+{{- fail (include "tidelog.isolationError" $port) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "tidelog.isolationError" -}}
+networkPolicy.{{ . }} must be set, because its default would cut off other namespaces: follow "Network policy" in the README of the chart
+{{- end }}

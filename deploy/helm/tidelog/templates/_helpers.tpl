@@ -100,3 +100,18 @@ restart, and no pod reads them if Kubernetes rejects the StatefulSet. Scaling do
 {{- define "tidelog.protocol" -}}
 {{ if .Values.sasl.secretName }}SASL_{{ end }}{{ if .Values.tls.secretName }}SSL{{ else }}PLAINTEXT{{ end }}
 {{- end }}
+
+{{/* Lists the entries of networkPolicy that default to the release's namespace, because clients do not authenticate. */}}
+{{- define "tidelog.isolatedPorts" -}}
+{{- $policy := .Values.networkPolicy }}
+{{- if and $policy.enabled (not .Values.sasl.secretName) (ne .Values.tls.clientAuth "required") }}
+{{- list (ternary "clients" "" (empty $policy.clients)) (ternary "metrics" "" (empty $policy.metrics)) | compact | join " " }}
+{{- end }}
+{{- end }}
+
+{{/* The secret with the token that gives the ServiceMonitor all series. Empty if it needs none. */}}
+{{- define "tidelog.metricsSecret" -}}
+{{- if and .Values.serviceMonitor.enabled .Values.authorization.enabled }}
+{{- .Values.serviceMonitor.tokenSecretName | default (print (include "tidelog.name" .) "-metrics") }}
+{{- end }}
+{{- end }}

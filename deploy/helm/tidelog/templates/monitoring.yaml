@@ -1,4 +1,5 @@
 {{- $cluster := printf "%s/%s" .Release.Namespace (include "tidelog.name" .) }}
+{{- $secret := include "tidelog.metricsSecret" . }}
 {{- with .Values.serviceMonitor }}
 {{- if .enabled }}
 apiVersion: monitoring.coreos.com/v1
@@ -14,6 +15,10 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .interval }}
+      {{- with $secret }}
+      authorization:
+        credentials: { name: {{ quote . }}, key: token }
+      {{- end }}
       metricRelabelings: {{- toYaml .metricRelabelings | nindent 8 }}
       relabelings:
         # The alerts and dashboards select these two labels.
@@ -22,6 +27,16 @@ spec:
         {{- with .relabelings }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+{{- if and $secret (not .tokenSecretName) }}
+{{- $token := lookup "v1" "Secret" $.Release.Namespace $secret | dig "data" "token" (randAlphaNum 32 | b64enc) }}
+{{- range $namespace := list $.Release.Namespace .namespace | compact | uniq }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {{- include "tidelog.metadata" (dict "root" $ "name" $secret "namespace" $namespace) | nindent 2 }}
+data: { token: {{ quote $token }} }
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 

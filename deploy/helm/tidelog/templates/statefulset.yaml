@@ -1,6 +1,11 @@
 {{- include "tidelog.checkInstalled" . }}
 {{- include "tidelog.checkRunningNodes" . }}
-{{- $container := include "tidelog.container" (dict "root" . "pod" "$(POD_NAME)") }}
+{{- $env := list }}
+{{- with include "tidelog.metricsSecret" . }}
+{{- $token := dict "secretKeyRef" (dict "name" . "key" "token") }}
+{{- $env = list (dict "name" "KAFKA_HTTP_METRICS_NAMES_TOKEN" "valueFrom" $token) }}
+{{- end }}
+{{- $container := include "tidelog.container" (dict "root" . "pod" "$(POD_NAME)" "env" $env) }}
 {{- $ownPods := dict "matchLabels" (include "tidelog.selector" . | fromYaml) }}
 {{- $racks := .Values.rackAwareness }}
 {{- $isDiagnostic := .Values.diagnosticMode.enabled }}

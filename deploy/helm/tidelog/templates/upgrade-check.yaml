@@ -1,14 +1,16 @@
 {{- $name := include "tidelog.name" . }}
 {{- $installed := print $name "-installed" }}
-# Tells the next Job how many pods the release has. Helm's lookup function cannot, because Argo CD does not support it,
-# and a rollback runs the Job of an earlier revision.
+# Tells the next Job how many pods the release has, and which ports admit only its namespace by default.
+# Helm's lookup function cannot, because Argo CD does not support it, and a rollback runs the Job of an earlier revision.
 apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "tidelog.metadata" (dict "root" . "name" $installed) | nindent 2 }}
-data: { replicas: {{ quote .Values.replicas }} }
+{{- $isolated := include "tidelog.isolatedPorts" . }}
+data: { replicas: {{ quote .Values.replicas }}, isolated: {{ quote $isolated }} }
 {{- if .Values.upgradeCheck.enabled }}
 {{- $source := dict "configMapKeyRef" (dict "name" $installed "key" "replicas" "optional" true) }}
-{{- $env := list (dict "name" "INSTALLED_REPLICAS" "valueFrom" $source) }}
+{{- $isolation := dict "configMapKeyRef" (dict "name" $installed "key" "isolated" "optional" true) }}
+{{- $env := list (dict "name" "INSTALLED_REPLICAS" "valueFrom" $source) (dict "name" "INSTALLED_ISOLATED" "valueFrom" $isolation) }}
 {{- $isServing := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "status" "readyReplicas" 0 }}
 {{- /* Helm updates the service account after the first Job, so only a later Job can test that account's role. */}}
 {{- $usesRole := and .Values.remoteStorage.url (not .Values.remoteStorage.secretName) }}
@@ -64,6 +66,12 @@ spec:
               [[ -v INSTALLED_REPLICAS ]] || exit 0
               trap 'echo "The {{ $operation }} was rejected, and nothing was changed. --no-hooks skips this check."
                 {{- if eq $operation "rollback" }}; echo "If the release stays pending, roll back to its deployed revision."{{ end }}' ERR
+              {{- range $port := ternary $isolated "" (eq $operation "upgrade") | splitList " " | compact }}
+              if [[ ${INSTALLED_ISOLATED:-} != *{{ $port }}* ]]; then
+                echo '{{ include "tidelog.isolationError" $port }}'
+                false
+              fi
+              {{- end }}
               echo 'Checking the settings and secrets'
               tidelog server --dry-run --allow-unreachable /etc/tidelog/config/server.properties --override broker.rack=unknown
                 {{- if or $usesRole $isDrill }} --no-bucket-check{{ end }}

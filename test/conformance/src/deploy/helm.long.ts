@@ -64,6 +64,7 @@ const restoring = {
 };
 
 const documented = (heading: string): object => parse(codeBlocks(page, heading, 'yaml')[0]) as object;
+const documentedPolicy = (): object => (documented('Network policy') as { networkPolicy: object }).networkPolicy;
 const podFields = {
   priorityClassName: 'high',
   schedulerName: 'custom',
@@ -202,11 +203,46 @@ test.for([
 
 test('the upgrade check requires its secrets, unless it can precede the installation', requireHelm, async () => {
   const upgradeJob = async (...flags: string[]): Promise<string> => {
-    const text = await helm(['template', 'tidelog', ...flags], { extraEnvVarsSecret: 'variables' });
+    const values = { extraEnvVarsSecret: 'variables', networkPolicy: documentedPolicy() };
+    const text = await helm(['template', 'tidelog', ...flags], values);
     return must(text.split('\n---\n').find((manifest) => manifest.includes('hook: pre-upgrade')));
   };
   expect(await upgradeJob()).toContain('{ name: "variables", optional: true }');
   expect(await upgradeJob('--is-upgrade')).toContain('{ name: "variables" }');
+});
+
+test('without authentication, a new release admits only its namespace and its Prometheus', requireHelm, async () => {
+  const peers = async (values: object): Promise<unknown[]> => {
+    const policy = must((await render(values)).find(({ kind }) => kind === 'NetworkPolicy'));
+    const { ingress } = policy.spec as unknown as { ingress: { ports: { port: number }[]; from: object[] }[] };
+    const from = (port: number) => ingress.find(({ ports }) => ports[0]?.port === port)?.from;
+    return [from(9092)?.slice(0, -1), from(8080)];
+  };
+  const own = { podSelector: {} };
+  const all = { namespaceSelector: {} };
+  expect(await peers({})).toEqual([[own], [own]]);
+  expect(await peers(secured)).toEqual([[all], [all]]);
+  expect(await peers({ networkPolicy: { clients: [all] } })).toEqual([[all], [own]]);
+  const prometheus = { ...all, podSelector: { matchExpressions: [expect.objectContaining({ operator: 'In' })] } };
+  expect(await peers(documented('Monitoring'))).toEqual([[own], [own, prometheus]]);
+});
+
+test('an upgrade without authentication stops until the peers are chosen', requireHelm, async () => {
+  const upgrade = (values: object): Promise<string> => helm(['template', 'tidelog', '--is-upgrade'], values);
+  await expect(upgrade({})).rejects.toThrow('networkPolicy.clients must be set');
+  await expect(upgrade({ networkPolicy: { clients: [{ podSelector: {} }] } })).rejects.toThrow('networkPolicy.metrics');
+  expect(await upgrade(secured)).not.toContain('must be set');
+  expect(await helm(['template', 'tidelog'], {})).toContain('if [[ ${INSTALLED_ISOLATED:-} != *clients* ]]');
+});
+
+test('with authorization, the nodes and the ServiceMonitor share a token', requireHelm, async () => {
+  const manifests = await render({ ...secured, serviceMonitor: { enabled: true, namespace: 'monitoring' } });
+  const textsOf = (wanted: string): string[] =>
+    manifests.filter(({ kind }) => kind === wanted).map((one) => JSON.stringify(one));
+  const [own = '', copy] = textsOf('Secret');
+  expect(copy).toBe(own.replace('"namespace":"streaming"', '"namespace":"monitoring"'));
+  expect(textsOf('ServiceMonitor')[0]).toContain('"credentials":{"name":"tidelog-metrics","key":"token"}');
+  expect(textsOf('StatefulSet')[0]).toContain('"secretKeyRef":{"key":"token","name":"tidelog-metrics"}');
 });
 
 test("probes and the storage class follow Bitnami's conventions", requireHelm, async () => {
