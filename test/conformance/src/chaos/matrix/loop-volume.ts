@@ -74,6 +74,8 @@ export class LoopVolume implements Disposable {
 
   freeSpace(): void {
     rmSync(this.#ballast);
+    // A power cut must not restore the file.
+    execFileSync('sync', [this.#inner]);
   }
 
   /** Aborts the journal, as ext4 does after an I/O error. All writes then fail until `remount` is called. */
