@@ -97,7 +97,7 @@ export class JournaledSegment implements JournalSource {
     });
   }
 
-  /** Runs an operation that invalidates the segments from `position` on, after removing those bytes from the journal. */
+  /** Runs an operation that invalidates the segments from `position` on, once the journal has released those bytes. */
   static async change(
     segments: readonly JournaledSegment[],
     position: number,

@@ -2,7 +2,7 @@
 import type { DiskFile } from '@tidelog/base';
 
 export interface SyncListener {
-  /** The sync covers the bytes that have been written when this is called. It is not called if the sync cannot start. */
+  /** The sync covers the bytes that are written by now. This is not called if the sync cannot start. */
   onSyncStarted(): void;
   /** If `isDurable` is false, the listener must call `sync`, which reports any error. */
   onSyncEnded(isDurable: boolean): void;
