@@ -121,6 +121,11 @@ function withFaults(world: World, faults: Faults): World {
         faults.disk === 'failed' ? Promise.reject(new DiskError('EIO', file.path)) : file.writeAsync(pieces, position),
       sync: () => (faults.disk === 'hung' ? new Promise(() => undefined) : file.sync()),
     });
+  const faultyJournal = (file: DiskFile): DiskFile =>
+    overriding(file, {
+      writeAsync: (pieces, position) =>
+        faults.disk === 'hung' ? new Promise(() => undefined) : faulty(file).writeAsync(pieces, position),
+    });
   return {
     ...world,
     clock: overriding(clock, { wall: () => clock.wall() + faults.clockLeadMs }),
@@ -136,6 +141,7 @@ function withFaults(world: World, faults: Faults): World {
       open: (path, mode) => (path.includes('/orders-') ? faulty(disk.open(path, mode)) : disk.open(path, mode)),
       openAsync: async (path, mode) => {
         const file = await disk.openAsync(path, mode);
+        if (mode === 'durable') return faultyJournal(file);
         return path.includes('/orders-') ? faulty(file) : file;
       },
     }),

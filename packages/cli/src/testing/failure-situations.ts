@@ -190,7 +190,7 @@ const nodeSituations: readonly Situation[] = [
   {
     name: 'a hung disk',
     inflict: async (cluster) => {
-      await createOrders(cluster, [1], { 'flush.before.ack': true });
+      await createOrders(cluster, [1]);
       await produce(cluster, 1);
       cluster.node(1).faults.disk = 'hung';
       sendBatch(cluster.kafka, plainBatch).catch(ignore);
