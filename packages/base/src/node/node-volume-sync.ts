@@ -83,7 +83,7 @@ export class VolumeSync {
       const options = { eval: true, workerData: directory.fd, execArgv: ['--no-warnings'], env: {} };
       const worker = (this.#worker ??= new threads.Worker(workerSource, options));
       worker.ref();
-      worker.postMessage(descriptors);
+      worker.postMessage(descriptors, []);
       const [covered] = (await once(worker, 'message')) as [number[]];
       worker.unref();
       this.#idleTimer = realTime.after(idleMs, () => this.#stopWorker());
