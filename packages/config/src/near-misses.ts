@@ -6,7 +6,8 @@ import { configDefinitions } from './config-tables.ts';
 import { nearestKey } from './nearest-key.ts';
 
 const criticalKeys = [
-  /^(ssl|sasl|security|authorizer|principal|delegation|admin|topic\.policy)\./,
+  /^(ssl|sasl|security|authorizer|principal|delegation|topic\.policy)\./,
+  /^admin\.(token|allowed|principal)/,
   /^(super\.users|allow\.everyone\.if\.no\.acl\.found|connections\.max\.reauth\.ms|http\.metrics\.token)$/,
   /(\.policy\.class\.name|^delete\.topic\.enable)$/,
   /(replication\.factor|min\.isr|^min\.insync\.replicas|^unclean\.leader\.election\.enable)$/,
@@ -15,6 +16,12 @@ const criticalKeys = [
   /(listeners|listener\.names?|^listener\.security\.protocol\.map)$/,
   /^(process\.roles|controller\.quorum\.(voters|bootstrap\.servers)|bootstrap\.servers|schema\.registry\.url)$/,
 ];
+
+/** The loss of these keys admits strangers, so they also match with another ending. */
+const stems = new Map([
+  ['authorizer.class.name', /^authori[sz](er|ation)($|\.class)/],
+  ['ssl.client.auth', /^ssl\.client\.auth/],
+]);
 
 /** Returns the key for security, durability or an address that `unknown` was probably meant to be, if there is one. */
 export function nearMissOf(unknown: string, known: readonly string[]): string | undefined {
@@ -38,7 +45,7 @@ export function isCriticalKey(key: string): boolean {
 }
 
 function closest(key: string, known: readonly string[]): string | undefined {
-  return nearestKey(key, known, key.length < 20 ? 2 : 3);
+  return nearestKey(key, known, key.length < 20 ? 2 : 3) ?? known.find((one) => stems.get(one)?.test(key));
 }
 
 /** Matches `authorizer.class` with `authorizer.class.name`, and `flush.before.ack` with `log.flush.before.ack`. */

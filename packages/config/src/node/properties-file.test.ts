@@ -43,6 +43,31 @@ test.each([
   expect(() => read(`a=b\n${line}`)).toThrow(/^line 2 of file: Java's escape rules/);
 });
 
+test.each([
+  ['log.dirs=D:\\\r\nauthorizer.class.name=x', 'authorizer.class.name'],
+  ['super.users=User:a;\\\n  User:b;\\\nssl.client.auth = required', 'ssl.client.auth'],
+  ['broker.rack=a\\\nlistener.name.a.ssl.client.auth=required', 'listener.name.a.ssl.client.auth'],
+  ['client.id=a\\\nbootstrap.servers=kafka:9092', 'bootstrap.servers'],
+  ['export KAFKA_AUTHORIZER_CLASS_NAME=x', 'authorizer.class.name'],
+  ['- min.insync.replicas: 2', 'min.insync.replicas'],
+  ['authorizer class name=x', 'authorizer.class.name'],
+  ['authorizer. class.name=x', 'authorizer.class.name'],
+])('%j is rejected because %s would be lost in another value', (lines, key) => {
+  expect(() => read(`a=b\n${lines}`)).toThrow(new RegExp(`^line 2 of file: .*${key}`));
+});
+
+test.each([
+  '// authorizer.class.name=x',
+  '; authorizer.class.name=x',
+  'listeners SSL://:9093',
+  'bootstrap.servers a:9092',
+  'listeners=A://:1,\\\n  SSL://:2',
+  'other=listeners=a',
+  'sasl.jaas.config=M required \\\n  ssl.truststore.location="/a";',
+])('%j has no lost setting', (lines) => {
+  expect(Object.keys(read(lines))).toHaveLength(1);
+});
+
 test('deliberate escapes keep their meaning', () => {
   expect(parseUsers(String.raw`zoë=a\\b\=\#\u00e4`, 'users')).toMatchObject([{ key: 'zoë', value: 'a\\b=#ä' }]);
   expect(read(String.raw`sasl.users=a=1\nb=x\\\\y`)).toEqual({ 'sasl.users': 'a=1\nb=x\\\\y' });

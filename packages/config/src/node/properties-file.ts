@@ -5,13 +5,17 @@
  */
 import { decodeText, lineNumberAt, readLimitedFile } from '@tidelog/base/text-file';
 import { Comment, Pair, parseLines } from 'dot-properties';
-import { brokerDefinition } from '../config-tables.ts';
+import { brokerDefinition, configDefinitions } from '../config-tables.ts';
+import { nearMissOf } from '../near-misses.ts';
+import { authorizerKeys } from './extra-keys.ts';
 
 export interface Property {
   readonly key: string;
   readonly value: string;
   /** The value as it is written, with its escapes. */
   readonly source: string;
+  /** False if only a space or a colon separates the key from the value. */
+  readonly hasEqualsSign: boolean;
   /** Returns the line and the file, for an error message. */
   readonly place: () => string;
 }
@@ -39,9 +43,10 @@ export function parseProperties(file: string, path: string): Property[] {
   const text = withLineFeeds(file);
   return parseLines(text, true).flatMap((line) => {
     if (!(line instanceof Pair)) return [];
-    const [start, , valueStart, end] = line.range;
+    const [start, keyEnd, valueStart, end] = line.range;
     const place = (): string => `line ${lineNumberAt(text, start)} of ${path}`;
-    return { key: line.key, value: line.value, source: text.slice(valueStart, end), place };
+    const hasEqualsSign = text.slice(keyEnd, valueStart).includes('=');
+    return { key: line.key, value: line.value, source: text.slice(valueStart, end), hasEqualsSign, place };
   });
 }
 
@@ -58,8 +63,30 @@ export function parseConfigFile(file: string, path: string): Property[] {
       throw new Error(`${place()}: the PEM text is incomplete. End each of its lines but the last with a backslash`);
     }
     checkEscapes(key, property);
+    rejectLostSetting(property);
   }
   return properties;
+}
+
+/** Other formats start a comment like this. */
+const commentMarker = /^(\/[/*]|;|--|rem$)/i;
+
+/** Throws if a setting for security, durability or an address has become part of the value of another key. */
+function rejectLostSetting({ key, value, source, hasEqualsSign, place }: Property): void {
+  const reject = (name: string, problem: string): void => {
+    const known = [...configDefinitions.broker.keys(), ...authorizerKeys, 'bootstrap.servers', 'security.protocol'];
+    const lost = nearMissOf(name, known);
+    if (lost !== undefined) throw new Error(`${place()}: ${lost} would be ignored, because ${problem}`);
+  };
+  // The options of a JAAS module have the names of settings.
+  const continued = key.endsWith('sasl.jaas.config') ? [] : source.matchAll(/\n\s*(\w+(?:\.[\w-]+)+|listeners)\s*=/g);
+  for (const [, name = ''] of continued) {
+    reject(name, 'the line before it ends with a backslash. Remove that backslash');
+  }
+  const isSetting = /\.\w/.test(key) || brokerDefinition(key) !== undefined;
+  const rest = /^[\w. -]+(?=[=:])/.exec(value)?.[0];
+  if (hasEqualsSign || isSetting || commentMarker.test(key) || rest === undefined) return;
+  for (const name of [rest, `${key} ${rest}`]) reject(name, 'a space ends the key. Write the line as key=value');
 }
 
 /** Parses `name=password` entries. */

@@ -224,6 +224,10 @@ test.each([
   ['Authorizer.Class.Name', 'authorizer.class.name'],
   ['"authorizer.class.name"', 'authorizer.class.name'],
   ['KAFKA_AUTHORIZER_CLASS_NAME', 'authorizer.class.name'],
+  ['authorization.class.name', 'authorizer.class.name'],
+  ['authorizer', 'authorizer.class.name'],
+  ['ssl.client.authentication', 'ssl.client.auth'],
+  ['listener.name.clients.ssl.client.auth.mode', 'listener.name.clients.ssl.client.auth'],
   ['super.user', 'super.users'],
   ['listener', 'listeners'],
   ['advertized.listeners', 'advertised.listeners'],
@@ -240,12 +244,17 @@ test.each([
   expect(() => nodeConfigOf(texts({ ...secured, [key]: 'required' }))).toThrow(`${key}: did you mean ${meant}?`);
 });
 
-test.each(['node.ip', 'cluster.id', 'security.protocol', 'sasl.username', 'advertised.port', 'service.host'])(
-  'the unknown key %s is a warning',
-  (key) => {
-    expect(nodeConfigOf(texts({ ...secured, [key]: '1' })).warnings.join()).toContain(`unknown settings: ${key}`);
-  },
-);
+test.each([
+  'node.ip',
+  'cluster.id',
+  'security.protocol',
+  'sasl.username',
+  'advertised.port',
+  'service.host',
+  'schema.registry.url',
+])('the unknown key %s is a warning', (key) => {
+  expect(nodeConfigOf(texts({ ...secured, [key]: '1' })).warnings.join()).toContain(`unknown settings: ${key}`);
+});
 
 test('a stray line that may be a secret is not printed', () => {
   const stray = { MIGHAgEAMBMGByqGSM49: '', hunter2: '', 'correct.horse': '', abcd: '=' };
