@@ -80,6 +80,11 @@ export class NodeSecurity {
     return listenerNames.some(authenticates) ? this.#sasl.usersOf(listenerNames) : undefined;
   }
 
+  /** Sets the function that receives the users that were deleted from `sasl.users.file`. */
+  onUsersDeleted(listener: (users: readonly string[]) => void): void {
+    this.#sasl.onUsersDeleted(listener);
+  }
+
   http({ host, port }: HttpEndpoint, name: 'http' | 'admin' | 'registry'): HttpListener {
     return { host, port, tls: this.#tls.inbound(name) };
   }

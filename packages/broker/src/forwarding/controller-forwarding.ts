@@ -110,7 +110,13 @@ interface EnvelopeRequest {
   readonly clientHostAddress: Buffer;
 }
 
-function toEnvelope<A extends Api>(api: A, request: RequestOf<A>, context: RequestContext): EnvelopeRequest {
+type Sender = Pick<
+  RequestContext,
+  'apiVersion' | 'correlationId' | 'clientId' | 'principal' | 'isByToken' | 'remoteAddress'
+>;
+
+/** Wraps a request so that the controller handles it with the sender's principal. */
+export function toEnvelope<A extends Api>(api: A, request: RequestOf<A>, context: Sender): EnvelopeRequest {
   const { apiVersion, correlationId, clientId } = context;
   const header = RequestHeader.encode(
     { requestApiKey: api.key, requestApiVersion: apiVersion, correlationId, clientId },

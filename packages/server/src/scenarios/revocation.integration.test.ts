@@ -94,6 +94,24 @@ test("deleting a user ends the sessions of its delegation tokens, but not of oth
   await expect.poll(() => Promise.all(sessions.map((isServed) => isServed())), pollOptions).toEqual([false, true]);
 });
 
+test('deleting a user from the users file removes its delegation tokens, unless it has moved to the metadata', async () => {
+  const { cluster, path, connect } = await start('node=pw\ndeleted=pw\nmoved=pw\nkept=pw');
+  await using kafka = new Kafka({
+    brokers: cluster.bootstrap,
+    sasl: { mechanism: 'PLAIN', username: 'node', password: 'pw' },
+  });
+  await kafka.admin.alterUserScramCredentials({ moved: { mechanism: scram, password: 'pw' } });
+  for (const owner of ['User:moved', 'User:kept']) await kafka.admin.createDelegationToken({ owner });
+  const { tokenId, hmac } = await kafka.admin.createDelegationToken({ owner: 'User:deleted' });
+  const open = () => connect(tokenId, hmac, 'token');
+  await expect.poll(async () => (await open())(), pollOptions).toBe(true);
+  const isServed = await open();
+  writeFileSync(path, 'node=pw\nkept=new');
+  await expect.poll(isServed, pollOptions).toBe(false);
+  const owners = (await kafka.admin.describeDelegationToken()).map(({ owner }) => owner);
+  expect(owners.toSorted()).toEqual(['User:kept', 'User:moved']);
+});
+
 test("the users file is reloaded, except for the node's own user or while it is unusable", async () => {
   const { path, connect, logged } = await start('node=pw\ndeleted=pw\nkept=pw');
   const sessions = await Promise.all(
