@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
 import { FormattedNodes, runCommand } from '../../testing/formatted-nodes.ts';
 
@@ -37,6 +38,19 @@ test('an authenticated operator can create, list, update and delete SCRAM users'
     'Set the password of alice for SCRAM-SHA-256 and SCRAM-SHA-512.',
   );
   await expect(run('alice', 'first', 'list')).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
+
+  // The writer keeps the pipe open, as `docker exec -i` does.
+  const pipe = async (bytes: Buffer): Promise<string> => {
+    const input = new PassThrough();
+    input.write(bytes);
+    using _in = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never);
+    return await run('admin', 'hush', 'set', 'alice');
+  };
+  await pipe(Buffer.from('\ufeffpiped\r\n', 'utf16le'));
+  expect(await run('alice', 'piped', 'list')).toContain('alice');
+  await expect(pipe(Buffer.from('pä\n', 'latin1'))).rejects.toThrow('save the file as UTF-8');
+  await expect(pipe(Buffer.alloc(100_000, 'x'))).rejects.toThrow('the password is longer than 65536 bytes');
+
   await run('admin', 'hush', 'delete', 'alice');
   await expect(run('alice', 'second', 'list')).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
   await expect(run('admin', 'hush', 'delete', 'alice')).rejects.toMatchObject({ code: 'RESOURCE_NOT_FOUND' });

@@ -1,11 +1,11 @@
 /** `tidelog security users`: manages SCRAM credentials, like `kafka-configs --entity-type users`. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { escapeForTerminals } from '@tidelog/base';
 import { decodeText } from '@tidelog/base/text-file';
 import type { NewScramCredential } from '@tidelog/client';
 import { InvalidArgumentError, type Command } from 'commander';
+import { InputTooLargeError, linesOf } from '../../records/input-lines.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
 import { printDone, printJson, printTable } from '../../support/output.ts';
 
@@ -70,7 +70,7 @@ async function set(user: string, options: SetFlags): Promise<void> {
 
 /** Reads one line from standard input, without echoing it on a terminal. */
 async function promptForPassword(user: string): Promise<string> {
-  if (!process.stdin.isTTY) return decodeText(await buffer(process.stdin), 'standard input').split(/[\r\n]/)[0] ?? '';
+  if (!process.stdin.isTTY) return await pipedPassword();
   process.stderr.write(`Password for ${escapeForTerminals(user)}: `);
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   const lines = createInterface({ input: process.stdin, output: nowhere, terminal: true });
@@ -80,5 +80,18 @@ async function promptForPassword(user: string): Promise<string> {
   } finally {
     lines.close();
     process.stderr.write('\n');
+  }
+}
+
+const maxPasswordBytes = 65_536;
+
+/** Returns the first line without waiting for the end of the input, which the writer may keep open. */
+async function pipedPassword(): Promise<string> {
+  try {
+    for await (const line of linesOf(process.stdin, maxPasswordBytes)) return decodeText(line, 'standard input');
+    return '';
+  } catch (cause) {
+    if (!(cause instanceof InputTooLargeError)) throw cause;
+    throw new Error(`the password is longer than ${maxPasswordBytes} bytes`, { cause });
   }
 }
