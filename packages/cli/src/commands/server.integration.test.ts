@@ -17,6 +17,18 @@ test('--dry-run accepts a valid configuration', async () => {
 });
 
 test.each([
+  [['listeners=PLAINTEXT://:9092'], 1],
+  [['advertised.listeners=PLAINTEXT://one:9092'], 1],
+  [['listeners=PLAINTEXT://:9092', 'http.listeners=http://localhost:8080'], 0],
+  [['listeners.default.all.interfaces=true'], 0],
+  [[], 0],
+])('with %j, --dry-run warns %i times that other machines cannot scrape the node', async (settings, count) => {
+  using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  await runCommand(...check, ...settings.flatMap((setting) => ['--override', setting]));
+  expect(error.mock.calls.filter(([line]) => String(line).includes('http.listeners'))).toHaveLength(count);
+});
+
+test.each([
   ['log.retention.ms', 'soon'],
   ['log.dirs', '"/nowhere/a,/nowhere/b"'],
   ['log.dirs', '/nowhere/data # the large disk'],

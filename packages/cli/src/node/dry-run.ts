@@ -2,7 +2,15 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { BucketError, createNodeWorld, errorMessage, MultilineError, silentLogger, type World } from '@tidelog/base';
+import {
+  BucketError,
+  createNodeWorld,
+  errorMessage,
+  isLoopback,
+  MultilineError,
+  silentLogger,
+  type World,
+} from '@tidelog/base';
 import { bucketSettingsOf, openBucket, probeBucket, type BucketSettings } from '@tidelog/remote';
 import { NodeSecurity } from '@tidelog/security';
 import { MetricsRegistry, type NodeConfig } from '@tidelog/server';
@@ -17,6 +25,10 @@ export async function dryRun(config: NodeConfig, { bucketCheck, allowUnreachable
   const world = createNodeWorld();
   const logger = { ...silentLogger, warn: (_: unknown, message: string) => warn(message) };
   for (const warning of config.warnings) warn(warning);
+  if (hidesMetrics(config)) {
+    const fix = 'set http.listeners to http://0.0.0.0:8080 to admit them, or to http://localhost:8080 to keep this';
+    warn(`other machines can connect to this node, but cannot scrape or probe it: ${fix}`);
+  }
   const security = await NodeSecurity.open({ config, world, logger, metrics: new MetricsRegistry() });
   const probes = security.oauth.probe();
   const bucket = bucketSettingsOf(config.settings);
@@ -32,6 +44,11 @@ export async function dryRun(config: NodeConfig, { bucketCheck, allowUnreachable
   }
   if (problems.size > 0) throw new MultilineError([...problems]);
   console.log('The configuration is valid.');
+}
+
+/** True if the node serves other machines, but its metrics and health checks have the default loopback address. */
+function hidesMetrics({ reader, brokerListeners }: NodeConfig): boolean {
+  return !reader.texts.has('http.listeners') && brokerListeners.some(({ host }) => !isLoopback(host));
 }
 
 function warn(message: string): void {

@@ -12,7 +12,10 @@ export function withDefaultListeners(texts: Properties, { isSingleNode }: { isSi
   const isRemote = (address: string): boolean => !isLoopback(hostOf(address));
   const bindsAll = texts.get('listeners.default.all.interfaces')?.toLowerCase() === 'true';
   const quorum = [...addressesOf('controller.quorum.voters'), ...addressesOf('controller.quorum.bootstrap.servers')];
-  const isDistributed = quorum.some(isRemote);
+  const controllerNames = addressesOf('controller.listener.names').map((name) => name.toUpperCase());
+  const isOfController = (address: string): boolean =>
+    controllerNames.includes(address.toUpperCase().split(':')[0] ?? '');
+  const isDistributed = [...quorum, ...addressesOf('advertised.listeners').filter(isOfController)].some(isRemote);
   const defaults = new Map<string, string>();
   if (bindsAll || isDistributed) defaults.set('http.listeners', 'http://0.0.0.0:8080');
   if (texts.has('listeners')) return new Map([...defaults, ...texts]);

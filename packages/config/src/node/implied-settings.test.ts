@@ -34,6 +34,16 @@ test.each<[string, string, string | undefined, Record<string, string>]>([
   ['a cluster on one machine', local, undefined, { ...broker, [voters]: '1@localhost:9093,2@127.0.0.1:9095' }],
   ['a static quorum on several hosts', everywhere, openHttp, { ...broker, [voters]: '1@a:9093,2@b:9093' }],
   ['a dynamic quorum on several hosts', everywhere, openHttp, { ...broker, [servers]: 'controllers:9093' }],
+  [
+    'the first controller of a cluster on several hosts',
+    everywhere,
+    openHttp,
+    {
+      [servers]: 'localhost:9093',
+      'controller.listener.names': 'QUORUM',
+      'advertised.listeners': 'PLAINTEXT://one:9092,QUORUM://one:9093',
+    },
+  ],
 ])('%s binds %s, and the HTTP default is %s', (_, listener, http, settings) => {
   const implied = withImpliedSettings(new Map(Object.entries(settings)));
   expect([implied.get('listeners')?.split(',')[0], implied.get('http.listeners')]).toEqual([listener, http]);
