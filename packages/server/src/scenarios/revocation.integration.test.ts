@@ -94,7 +94,7 @@ test("deleting a user ends the sessions of its delegation tokens, but not of oth
   await expect.poll(() => Promise.all(sessions.map((isServed) => isServed())), pollOptions).toEqual([false, true]);
 });
 
-test('deleting a user from the users file removes its delegation tokens, unless it has moved to the metadata', async () => {
+test('a user deleted from the users file loses its tokens, unless it has moved to the metadata', async () => {
   const { cluster, path, connect } = await start('node=pw\ndeleted=pw\nmoved=pw\nkept=pw');
   await using kafka = new Kafka({
     brokers: cluster.bootstrap,
