@@ -1,12 +1,5 @@
 /** Makes the system calls of `NodeDisk` and its files, and maps their errors to `DiskError`. */
-import {
-  DiskError,
-  type DiskErrorCode,
-  type DiskPriority,
-  type IsolatedDisk,
-  type IsolateOptions,
-  type Millis,
-} from '../world/world.ts';
+import { DiskError, type DiskErrorCode, type IsolatedDisk, type IsolateOptions, type Millis } from '../world/world.ts';
 import { DiskQueues, type OperationKind, type SharedSync } from './node-disk-queue.ts';
 import { VolumeSync } from './node-volume-sync.ts';
 
@@ -44,9 +37,9 @@ export function attempt<T>(path: string, operation: () => T): T {
 }
 
 /** Runs one operation in the thread pool, within its disk's share. */
-export function promised<T>(path: string, call: Call<T>, priority: DiskPriority = 'normal'): Promise<T> {
+export function promised<T>(path: string, call: Call<T>, kind: OperationKind = 'normal'): Promise<T> {
   const result = Promise.withResolvers<T>();
-  submit(path, priority, call, result);
+  submit(path, kind, call, result);
   return result.promise;
 }
 

@@ -38,6 +38,13 @@ test('appends overtake a backlog of syncs, which leave a quarter of the threads 
   expect([syncs.length, appends.length]).toEqual([6, 2]);
 });
 
+test.each([4, 16])('with %i threads, one journal write starts although its disk has used up its share', (threads) => {
+  const { flood } = poolOf(threads, ['/a']);
+  flood('/a/checkpointed.log', 'sync');
+  flood('/a/active.log');
+  expect(flood('/a/1.journal', 'journal')).toHaveLength(1);
+});
+
 test.each([1, 4, 16])('with %i threads, every operation runs and is measured, even after the close', (threads) => {
   const { disks, latencies, flood } = poolOf(threads, ['/a', '/b']);
   flood('/b');

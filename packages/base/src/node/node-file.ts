@@ -9,6 +9,7 @@ import type * as Ffi from 'node:ffi';
 import * as fs from 'node:fs';
 import { durableBlockBytes, type DiskFile, type DiskPriority } from '../world/world.ts';
 import { attempt, diskError, promised, syncDescriptor } from './node-disk-calls.ts';
+import type { OperationKind } from './node-disk-queue.ts';
 import { optionalSystemCalls } from './node-ffi.ts';
 import { isInPlaceFileSystem } from './node-volume-sync.ts';
 
@@ -19,6 +20,8 @@ import { isInPlaceFileSystem } from './node-volume-sync.ts';
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
 const gatherPiecesMin = 5;
 const fallocKeepSize = 1;
+/** The unit of `fs.Stats.blocks`. */
+const statBlockBytes = 512;
 
 const spaceCalls = optionalSystemCalls(({ dlopen, getRawPointer }) => ({
   ...dlopen(null, { fallocate: { arguments: ['i32', 'i32', 'i64', 'i64'], return: 'i32' } }).functions,
@@ -28,11 +31,13 @@ const spaceCalls = optionalSystemCalls(({ dlopen, getRawPointer }) => ({
 export class NodeFile implements DiskFile {
   readonly path: string;
   readonly #fd: number;
+  readonly #writeKind: OperationKind;
   #unsyncedBytes = 0;
   /** Undefined until the first reservation. False after one has failed, so that appends do not keep retrying it. */
   #mayReserve: boolean | undefined;
 
-  constructor(path: string, fd: number) {
+  constructor(path: string, fd: number, writeKind: OperationKind = 'normal') {
+    this.#writeKind = writeKind;
     this.path = path;
     this.#fd = fd;
   }
@@ -55,7 +60,11 @@ export class NodeFile implements DiskFile {
     while (left.length > 0) {
       const current = left;
       const offset = at;
-      const written = await promised<number>(this.path, (done) => fs.writev(this.#fd, current, offset, done));
+      const written = await promised<number>(
+        this.path,
+        (done) => fs.writev(this.#fd, current, offset, done),
+        this.#writeKind,
+      );
       left = remainingAfter(left, written);
       at += written;
     }
@@ -104,7 +113,8 @@ export class NodeFile implements DiskFile {
   }
 
   async unreserve(): Promise<void> {
-    const { size, atime, mtime } = await promised<fs.Stats>(this.path, (done) => fs.fstat(this.#fd, done));
+    const { size, blocks, atime, mtime } = await promised<fs.Stats>(this.path, (done) => fs.fstat(this.#fd, done));
+    if (blocks * statBlockBytes < size + 2 * durableBlockBytes) return;
     await this.truncateAsync(size);
     // Retention can depend on the time of the last write. Only the file's owner may set it, so this can fail.
     await promised<void>(this.path, (done) => fs.futimes(this.#fd, atime, mtime, done)).catch(() => undefined);
@@ -147,7 +157,7 @@ export class DurableFile extends NodeFile {
   #mayWriteDirectly = process.platform === 'linux';
 
   constructor(path: string, fd: number) {
-    super(path, fd);
+    super(path, fd, 'journal');
     this.#fd = fd;
   }
 
@@ -163,7 +173,7 @@ export class DurableFile extends NodeFile {
       }
     }
     await super.writeAsync(pieces, position);
-    await promised<void>(this.path, (done) => fs.fdatasync(this.#fd, done));
+    await promised<void>(this.path, (done) => fs.fdatasync(this.#fd, done), 'journal');
   }
 
   override close(): void {
@@ -178,10 +188,8 @@ export class DurableFile extends NodeFile {
   async #openDirect(): Promise<NodeFile> {
     const { path } = this;
     const { O_WRONLY, O_DSYNC, O_DIRECT } = fs.constants;
-    return new NodeFile(
-      path,
-      await promised<number>(path, (done) => fs.open(path, O_WRONLY | O_DSYNC | O_DIRECT, done)),
-    );
+    const fd = await promised<number>(path, (done) => fs.open(path, O_WRONLY | O_DSYNC | O_DIRECT, done));
+    return new NodeFile(path, fd, 'journal');
   }
 }
 

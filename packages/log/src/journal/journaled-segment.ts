@@ -91,7 +91,8 @@ export class JournaledSegment implements JournalSource {
     this.#run = undefined;
     return this.#inOrder(async () => {
       await this.buffer.flushAsync(file);
-      if (this.#changes > 0 || this.buffer.reservedEnd === 0) return;
+      if (this.#changes > 0) return;
+      // An earlier process may have reserved space too.
       this.buffer.onUnreserved();
       await file.unreserve?.();
     });

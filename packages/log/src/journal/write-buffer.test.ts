@@ -60,8 +60,9 @@ test('a disk that fills up rejects appends, and keeps every acknowledged one', a
   expect(await fixture.kill()).toMatchObject({ offline: undefined, logEndOffset: acknowledged });
 });
 
-test('sealing a segment writes its buffer and frees its reserved space', async () => {
+test.each([0, 1])('sealing a segment frees its reserved space after %i restarts', async (restarts) => {
   const fixture = await buffered();
+  if (restarts > 0) await fixture.restart();
   const { world } = fixture;
   const usedBytes = world.disk.usedBytes();
   fixture.log().roll();
