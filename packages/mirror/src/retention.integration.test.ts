@@ -5,6 +5,7 @@ import { forceCutOver } from './standby.ts';
 import { eventually, letters, lines, TestMirror } from './testing/test-mirror.ts';
 
 const hour = '3600000';
+const week = '604800000';
 const year = '31536000000';
 const adoptHour = /^orders: retention.ms .*"tidelog configs alter --topic orders --add-config retention.ms=3600000"/;
 
@@ -36,6 +37,24 @@ test.concurrent('a copy keeps its longer retention, and each command shows how t
 
   await alter(mirror.target, { 'retention.ms': hour });
   expect(await mirror.status()).toMatchObject({ warnings: [] });
+});
+
+test.concurrent.each([
+  { copy: 'a new copy', config: undefined },
+  { copy: 'a topic that was created in advance', config: {} },
+  { copy: 'a copy with an override of a week', config: { 'retention.ms': week } },
+])('$copy keeps the old records that the source keeps by their arrival', async ({ config }) => {
+  const records = letters('abc').map((record) => ({ ...record, timestamp: Date.now() - 2 * Number(week) }));
+  await using mirror = await TestMirror.create({ records });
+  if (config !== undefined) await mirror.to.createTopics({ orders: { config } });
+  await mirror.copy();
+  await mirror.to.clock.advance({ hours: 1 });
+  expect(await mirror.verify()).toMatchObject({ records: 3, problems: [], warnings: [] });
+  expect(await mirror.cutOver()).toEqual({ problems: [], warnings: [] });
+  await mirror.to.clock.advance({ days: 6 });
+  expect(await mirror.to.records('orders')).toHaveLength(3);
+  await mirror.to.clock.advance({ days: 1 });
+  expect(await mirror.to.records('orders')).toEqual([]);
 });
 
 test.concurrent('a promotion keeps a retention that was raised after the mirror had stopped', async () => {

@@ -11,6 +11,8 @@ import {
   finalSettings,
   gapsKey,
   hasCleanupPolicy,
+  inheritsRetention,
+  overridesOf,
   planSettings,
   settingsDuringCopy,
   withheldSettings,
@@ -167,8 +169,9 @@ export class TopicSync {
     const { admin } = this.#options.target;
     const { name } = topic;
     const partitions = topic.partitions.length;
-    // The journal is a topic on the target, so its settings show which keys the target supports.
-    const supportedKeys = Object.keys(pass.targetSettingsOf(this.#journal.topic));
+    // The journal is a topic on the target, so its settings show the target's keys and its default retention.
+    const inherited = pass.targetSettingsOf(this.#journal.topic);
+    const supportedKeys = Object.keys(inherited);
     const current = existing === undefined ? {} : protectedSettings(topic, plan, pass.targetSettingsOf(name));
     const config = settingsDuringCopy(pass.sourceSettingsOf(name), supportedKeys, current);
     const atCutover: SettingChanges = finalSettings(pass.sourceSettingsOf(name), supportedKeys, current);
@@ -176,6 +179,8 @@ export class TopicSync {
       config[gapsKey] = 'true';
       atCutover[gapsKey] = null;
     }
+    const inherits = inheritsRetention(pass.sourceSettingsOf(name), inherited, current);
+    if (inherits) delete config['retention.ms'];
     this.#journal.set(`settings/${name}`, atCutover);
     this.#withheld.set(name, withheldSettings(name, current, config));
 
@@ -186,6 +191,7 @@ export class TopicSync {
       return must(created[name]).topicId;
     }
     const { allowed } = planSettings(current, config);
+    if (inherits && 'retention.ms' in overridesOf(current)) allowed['retention.ms'] = null;
     if (differingKeys(current, allowed).length > 0) {
       await this.#journal.touch();
       await admin.alterConfig({ topic: name }, allowed);

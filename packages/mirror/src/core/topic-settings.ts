@@ -98,6 +98,23 @@ export function settingsDuringCopy(
   return pick(settings, supportedKeys);
 }
 
+/**
+ * Returns true if the copy must inherit retention.ms. Tidelog counts an unset retention from a record's arrival, so the
+ * same value as an override would delete the records with old timestamps at once. `inherited` has the target's defaults.
+ */
+export function inheritsRetention(source: Settings, inherited: Settings, copy: Settings): boolean {
+  const wanted = retentionFromArrival(source);
+  if (wanted === undefined || wanted !== retentionFromArrival(inherited)) return false;
+  return higherLimit(copy['retention.ms']?.value ?? wanted, wanted) === wanted;
+}
+
+/** Only Tidelog has retention.waits.max.bytes. Kafka's default counts from the timestamps. */
+function retentionFromArrival(settings: Settings): string | undefined {
+  const entry = settings['retention.ms'];
+  const isTidelog = 'retention.waits.max.bytes' in settings;
+  return isTidelog && entry?.source === 'DEFAULT_CONFIG' ? (entry.value ?? undefined) : undefined;
+}
+
 interface SettingsPlan {
   /** The values to write. An unchanged retention setting is omitted, because an operator may just be raising it. */
   readonly allowed: SettingChanges;
