@@ -167,3 +167,34 @@ test(
     for (const node of cluster.nodes) expect(node.output()).not.toContain('NEW_LEADER_ELECTED');
   },
 );
+
+test('default topics get three replicas if brokers start late, and while one is down', async () => {
+  await using cluster = await ProcessCluster.prepare({ brokers: 4 });
+  const controller = cluster.node(4);
+  const brokers = cluster.nodes.slice(0, 3);
+  for (const node of cluster.nodes) node.configure(quorumOf([controller]));
+  for (const node of brokers) node.configure({ 'process.roles': 'broker', listeners: `PLAINTEXT://${node.bootstrap}` });
+  const listeners = `CONTROLLER://${controller.host}:${controller.controllerPort}`;
+  controller.configure({ 'process.roles': 'controller', listeners });
+  await start(controller, cluster.node(1));
+  await using kafka = new Kafka({ brokers: cluster.node(1).bootstrap, logger: silentLogger });
+  using operator = new Operator(cluster.node(1).bootstrap);
+  const stateOf = async (topic: string) => {
+    const { replicas, inSyncReplicas } = must((await kafka.admin.describeTopics([topic]))[topic]?.partitions[0]);
+    const minIsr = (await kafka.admin.describeConfig({ topic }))['min.insync.replicas']?.value;
+    return { replicas: replicas.length, inSync: inSyncReplicas.length, minIsr };
+  };
+  await operator.produceNumbers('first', 100);
+  await start(cluster.node(2));
+  await operator.produceNumbers('second', 100);
+  expect(await stateOf('first')).toMatchObject({ replicas: 1 });
+  expect(await stateOf('second')).toEqual({ replicas: 2, inSync: 2, minIsr: '1' });
+
+  await start(cluster.node(3));
+  for (const topic of ['first', 'second'])
+    await expect.poll(() => stateOf(topic), polling).toEqual({ replicas: 3, inSync: 3, minIsr: '2' });
+  await cluster.node(2).signal('SIGTERM');
+  await operator.produceNumbers('third', 100);
+  expect(await stateOf('third')).toEqual({ replicas: 3, inSync: 2, minIsr: '2' });
+  for (const topic of ['first', 'second', 'third']) await operator.expectNumbers(topic, 100);
+});

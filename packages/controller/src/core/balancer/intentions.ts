@@ -18,11 +18,26 @@ import { minInSyncReplicas, minInSyncReplicasKey } from '../topics/topic-setting
 
 export type AlterBalancerRequest = RequestOf<typeof AlterBalancer>;
 
-/** Returns the record that gives the broker its share of the replicas once it is active. */
+/** Returns the records that give the broker its share of the replicas once it is active, and complete early topics. */
 export function planJoin(context: DecisionContext, brokerId: number): MetadataRecord[] {
   const { image, index, settings } = context;
   if (index.partitionCount === 0 || settings.current['balancer.mode'] === 'requested') return [];
-  return [{ type: 'balancer', ...image.balancer, joiningBrokers: union(image.balancer.joiningBrokers, [brokerId]) }];
+  const { balancer } = image;
+  const replicationFactors = [...balancer.replicationFactors];
+  const requested = new Set(replicationFactors.map(({ topicId }) => topicId));
+  const overrides: MetadataRecord[] = [];
+  const brokers = union([...image.cluster.brokers.keys()], [brokerId]).filter((id) => !isBrokerCordoned(image, id));
+  const earlyTopics = brokers.length < 3 ? [] : context.sessions.earlyTopics.take(context.now);
+  for (const { topicId, replicas, hasMinIsrOverride } of earlyTopics) {
+    const topic = image.topics.getById(topicId);
+    // An operator may have chosen a replication factor since.
+    if (topic === undefined || requested.has(topicId) || replicaCountsOf(topic).most !== replicas) continue;
+    replicationFactors.push({ topicId, replicas: 3 });
+    if (hasMinIsrOverride && minInSyncReplicas(context, topic.name) === 1)
+      overrides.push(config(ConfigResourceType.TOPIC, topic.name, { name: minInSyncReplicasKey, value: null }));
+  }
+  const joiningBrokers = union(balancer.joiningBrokers, [brokerId]);
+  return [...overrides, { type: 'balancer', ...balancer, joiningBrokers, replicationFactors }];
 }
 
 /** Returns the record that starts the replacement of a broker's replicas. */
@@ -179,7 +194,11 @@ function replicaCountsOf({ partitions }: TopicImage): { readonly fewest: number;
   return { fewest, most };
 }
 
-function config(resourceType: number, resourceName: string, entry: { name: string; value: string }): MetadataRecord {
+function config(
+  resourceType: number,
+  resourceName: string,
+  entry: { name: string; value: string | null },
+): MetadataRecord {
   return { type: 'config', resourceType, resourceName, ...entry };
 }
 

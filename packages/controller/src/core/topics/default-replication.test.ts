@@ -6,6 +6,7 @@ import { CoreHarness } from '../../testing/core-harness.ts';
 import { ConfigOperation } from '../config-changes.ts';
 import { decideIncrementalAlterConfigs } from '../decisions/alter-configs.ts';
 import { awaitsBrokers, brokerStartupMs } from './default-replication.ts';
+import { lateBrokerMs } from './early-topics.ts';
 import { minInSyncReplicas } from './topic-settings.ts';
 
 /** Removes the values that the harness sets. */
@@ -53,6 +54,30 @@ test('while brokers are still joining, only a topic with its own replication fac
   expect(harness.createTopic('own', { replicationFactor: 2 }).replicationFactor).toBe(2);
   harness.bringUp([3]);
   expect(harness.createTopic('t').replicationFactor).toBe(3);
+});
+
+test.for([1, 2])('a default topic of the first %i broker(s) gets three replicas when a third joins', (brokers) => {
+  const harness = clusterOf(brokers, { 'process.roles': ['controller'] });
+  harness.now += brokerStartupMs;
+  const { topicId } = harness.createTopic('t');
+  harness.createTopic('own', { replicationFactor: brokers });
+  if (brokers === 1) harness.bringUp([2]);
+  expect(harness.state.image.balancer.replicationFactors).toEqual([]);
+  harness.bringUp([3]);
+  expect(harness.state.image.balancer.replicationFactors).toEqual([{ topicId, replicas: 3 }]);
+  expect(minInSyncReplicas(harness.context, 't')).toBe(2);
+});
+
+test.for<[TestSettings, number]>([
+  [{}, lateBrokerMs + 1],
+  [{ 'default.replication.factor': 1 }, 0],
+  [{ 'offsets.topic.replication.factor': 1 }, 0],
+])('with the settings %o, brokers that join after %i ms change no replication factor', ([settings, delayMs]) => {
+  const harness = clusterOf(1, settings);
+  expect(harness.createTopic('t').replicationFactor).toBe(1);
+  harness.now += delayMs;
+  harness.bringUp([2, 3]);
+  expect(harness.state.image.balancer.replicationFactors).toEqual([]);
 });
 
 test.for<[TestSettings, boolean]>([

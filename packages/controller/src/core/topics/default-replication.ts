@@ -24,6 +24,11 @@ export function defaultReplicationFactor({ image, settings }: DecisionContext): 
   return Math.max(1, Math.min(configured, brokers.length));
 }
 
+/** Returns true if a topic with this default replication factor gets three replicas once a third broker joins. */
+export function isProvisional({ settings }: DecisionContext, replicationFactor: number): boolean {
+  return replicationFactor < 3 && expectedBrokers(settings) === 3 && !settings.staticConfig.has(replicationKey);
+}
+
 /** Returns true if the default replication factor is too low only because brokers have yet to register. */
 export function awaitsBrokers({ image: { cluster }, settings, sessions, now, voterIds }: DecisionContext): boolean {
   if (settings.staticConfig.has(replicationKey) || cluster.brokers.size >= expectedBrokers(settings)) return false;
