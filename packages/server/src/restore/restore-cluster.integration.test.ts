@@ -476,6 +476,20 @@ test('a restore to an earlier time keeps the extended history', async () => {
   expect(await restored.restore({ at })).toMatchObject({ keptSettings: { 'remote.history.ms': '604800000' } });
 });
 
+test('a restored default retention stays a default, until an operator sets one', async () => {
+  await using restored = await BackedUpCluster.create(await copyOfBackup());
+  await restored.restore({ promotes: true });
+  await restored.start();
+  const { admin } = restored.kafka;
+  await admin.createTopics({ failed: { config: { 'errors.deadletterqueue.group.enable': true } } });
+  const retentionOf = async (topic: string) => (await admin.describeConfig({ topic }))['retention.ms'];
+  expect(await retentionOf('orders')).toMatchObject({ value: '604800000', source: 'DEFAULT_CONFIG' });
+  expect(await retentionOf('failed')).toMatchObject({ value: '-1' });
+  await admin.alterConfig({ broker: null }, { 'log.retention.ms': 604_800_000 });
+  const explicit = { value: '604800000', source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' };
+  await eventually(() => Promise.all(['orders', 'failed'].map(retentionOf))).toMatchObject([explicit, explicit]);
+});
+
 test('the deletion settings are safe on a broker with another server.properties than the restore', async () => {
   await using restored = await BackedUpCluster.create(await lostCluster());
   await restored.restore();
