@@ -14,7 +14,6 @@ import { Mirror, TakenOverError, type Step } from './mirror.ts';
 import type { MirrorOptions } from './options.ts';
 import { checkGroupsVisible } from './permissions.ts';
 import { checkPrincipals } from './principals.ts';
-import { checkShareGroups } from './share-groups.ts';
 import { compareStartOffsets } from './start-offsets.ts';
 import { isSelected } from './topic-selection.ts';
 
@@ -97,9 +96,8 @@ async function checkQuiet(options: MirrorOptions, inspection: Inspection): Promi
   const stoppedTopics = inspection.reported.filter(({ topic, isTransient }) => topic !== undefined && !isTransient);
   const groups = await checkGroups(options, inspection, beforeTakeover);
   const hiddenGroups = await checkGroupsVisible(options);
-  const shareGroups = await checkShareGroups(options, inspection.partitions);
   const writers = await checkWriters(options, inspection, inspection.endOf);
-  return [...inspection.problems, ...stoppedTopics, ...groups, ...hiddenGroups, ...shareGroups, ...writers];
+  return [...inspection.problems, ...stoppedTopics, ...groups, ...hiddenGroups, ...writers];
 }
 
 async function checkGroups(options: MirrorOptions, inspection: Inspection, obstacles: GroupObstacles) {

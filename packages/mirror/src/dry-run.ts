@@ -165,7 +165,8 @@ class DryRun {
     if (this.#options.merge === true) return [];
     const { admin } = this.#options.source;
     const listed = await admin.listGroups();
-    for (const { groupId } of listed.filter(isShareGroup)) this.#omitted.push(problemOf(groupId, 'share group'));
+    for (const { groupId } of listed.filter(isShareGroup))
+      this.#omitted.push(problemOf(groupId, 'share group, except for its start offsets'));
 
     const groupIds = listed.filter(isCopiedGroup).map(({ groupId }) => groupId);
     const committed = await partialResults(admin.listConsumerGroupOffsets(groupIds), this.#problems, 'group');

@@ -19,6 +19,7 @@ import { beforeCommit, needsCommit, type CommitHistory, type Translation } from 
 import { problemOf, type Problem } from './core/problems.ts';
 import { keyOf, type Journal } from './journal.ts';
 import type { MirrorOptions } from './options.ts';
+import { syncShareGroups } from './share-groups.ts';
 
 type GroupOffsets = ByPartition<OffsetAndMetadata>;
 
@@ -46,6 +47,7 @@ export interface ComparedGroup {
 interface GroupComparison {
   /** All consumer groups of the source. */
   readonly listed: GroupListing[];
+  readonly shareGroupIds: string[];
   /** The groups that have offsets for copied topics. */
   readonly groups: ComparedGroup[];
   /** The groups and brokers that could not be read. */
@@ -75,7 +77,22 @@ export class GroupSync {
 
   /** Commits the offsets that are due, and returns the problems of the groups for which that failed. */
   async sync(partitions: readonly MirroredPartition[]): Promise<Problem[]> {
-    const { groups, problems } = await this.compare(partitions.filter(({ isCopying }) => isCopying));
+    const copying = partitions.filter(({ isCopying }) => isCopying);
+    const { groups, shareGroupIds, problems } = await this.compare(copying);
+    const groupProblems = await this.#commitDue(groups);
+    const shareGroupProblems = await this.#syncShareGroups(shareGroupIds, copying);
+    return [...problems, ...groupProblems, ...shareGroupProblems];
+  }
+
+  async #syncShareGroups(groupIds: string[], partitions: readonly MirroredPartition[]): Promise<Problem[]> {
+    if (groupIds.length === 0 || partitions.length === 0) return [];
+    const copies = await this.#currentCopies(partitions, [...new Set(partitions.map(({ source }) => source.topic))]);
+    const deps = { source: this.#source, target: this.#target, journal: this.#journal, attempts: this.#attempts };
+    return await syncShareGroups(deps, groupIds, [...copies.values()]);
+  }
+
+  async #commitDue(groups: readonly ComparedGroup[]): Promise<Problem[]> {
+    const problems: Problem[] = [];
     for (const { groupId, offsets } of groups) {
       for (const { copy, history, wanted, isDue } of offsets) {
         const next = isDue ? beforeCommit(history, wanted) : { ...history, last: wanted };
@@ -103,19 +120,20 @@ export class GroupSync {
     const problems: Problem[] = [];
     const all = await partialResults(this.#source.admin.listGroups(this.#attempts), problems, 'source broker');
     const listed = all.filter(isCopiedGroup);
+    const shareGroupIds = all.filter(isShareGroup).map(({ groupId }) => groupId);
     const onSource = await this.#sourceOffsets(listed, problems);
 
     const topics = new Set(partitions.map(({ source }) => source.topic));
     const readsCopiedTopic = (id: string) => Object.keys(must(onSource[id])).some((topic) => topics.has(topic));
     const groupIds = Object.keys(onSource).filter(readsCopiedTopic);
-    if (groupIds.length === 0) return { listed, groups: [], problems };
+    if (groupIds.length === 0) return { listed, shareGroupIds, groups: [], problems };
     const onTarget = await this.#offsetsOf(this.#target, groupIds, problems);
 
     const copies = await this.#currentCopies(partitions, [...topics]);
     const groups = Object.entries(onTarget).map(([groupId, targetOffsets]) =>
       this.#compareGroup(groupId, must(onSource[groupId]), targetOffsets, copies),
     );
-    return { listed, groups, problems };
+    return { listed, shareGroupIds, groups, problems };
   }
 
   /** Only the final offsets must be stable. A running group can have a transaction open at all times. */

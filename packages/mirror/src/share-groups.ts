@@ -1,41 +1,66 @@
-/** Checks the share groups at the cutover. They are not copied, and a new one starts at the end of a topic. */
-import { shellArgument } from '@tidelog/base/shell-word';
-import { partialResults } from './admin-requests.ts';
+/**
+ * Copies the start offsets of the source's share groups. Without one, a group would start at the end of a topic on the
+ * target. The acknowledgements above a start offset are not copied, so those records are delivered again.
+ */
+import { mapConcurrently, type TopicPartition } from '@tidelog/base';
+import {
+  hasCode,
+  KafkaError,
+  nestPartitions,
+  type AdminOptions,
+  type ByPartition,
+  type Kafka,
+  type SharePartitionOffset,
+} from '@tidelog/client';
+import { concurrentRequests, partialResults } from './admin-requests.ts';
 import type { MirroredPartition } from './core/mirrored-partition.ts';
 import { problemOf, type Problem } from './core/problems.ts';
-import { isShareGroup } from './group-sync.ts';
-import type { MirrorOptions } from './options.ts';
+import type { Journal } from './journal.ts';
 
-/** Returns a problem for each share group that has unfinished records on the source, and no position on the target. */
-export async function checkShareGroups(
-  { source, target }: MirrorOptions,
-  partitions: readonly MirroredPartition[],
+interface ShareGroupSyncDeps {
+  readonly source: Kafka;
+  readonly target: Kafka;
+  readonly journal: Journal;
+  readonly attempts: AdminOptions;
+}
+
+/** Only advances a start offset, because the group may have moved already. Returns the problems of failed groups. */
+export async function syncShareGroups(
+  { source, target, journal, attempts }: ShareGroupSyncDeps,
+  groupIds: readonly string[],
+  copies: readonly MirroredPartition[],
 ): Promise<Problem[]> {
   const problems: Problem[] = [];
-  const offsetsOn = async ({ admin }: typeof source) => {
-    const listed = await partialResults(admin.listGroups(), problems, 'groups of broker');
-    const groupIds = listed.filter(isShareGroup).map(({ groupId }) => groupId);
-    const offsets =
-      groupIds.length === 0 ? {} : await partialResults(admin.listShareGroupOffsets(groupIds), problems, 'group');
-    return new Map(Object.entries(offsets));
-  };
-  const onSource = await offsetsOn(source);
-  if (onSource.size === 0) return problems;
-  const onTarget = await offsetsOn(target);
-  for (const [group, offsets] of onSource) {
-    const skipped = partitions.filter(({ source: { topic, partition } }) => {
-      const { lag = 0, error } = offsets[topic]?.[partition] ?? {};
-      const hasPosition = onTarget.get(group)?.[topic]?.[partition]?.startOffset !== undefined;
-      return (lag > 0 || error !== undefined) && !hasPosition;
-    });
-    for (const topic of new Set(skipped.map((partition) => partition.source.topic))) {
-      const names = `${shellArgument(group, '--group')} --topic ${topic}`;
-      const command = `tidelog groups reset-offsets --type share ${names} --to-earliest --execute`;
-      const reason =
-        `its unfinished records of ${topic} would be skipped on the target. Let it finish them on the source, or ` +
-        `give it a position on the target, for example with "${command}"`;
-      problems.push(problemOf(`share group ${group}`, reason));
+  const listing = source.admin.listShareGroupOffsets(groupIds, attempts);
+  const onSource = await partialResults(listing, problems, 'share group');
+  await mapConcurrently(Object.entries(onSource), concurrentRequests, async ([groupId, offsets]) => {
+    try {
+      const wanted = copies.flatMap((copy) => {
+        const startOffset = startOffsetOf(offsets, copy.source);
+        return startOffset === undefined ? [] : { ...copy.source, offset: copy.translate(startOffset) };
+      });
+      if (wanted.length === 0) return;
+      const current = (await target.admin.listShareGroupOffsets([groupId], attempts))[groupId];
+      const due = wanted.filter((one) => (startOffsetOf(current ?? {}, one) ?? -1) < one.offset);
+      if (due.length === 0) return;
+      // A process that was replaced must not change the group.
+      await journal.touch();
+      const changes = nestPartitions(due, ({ offset }) => offset);
+      await target.admin.alterShareGroupOffsets(groupId, changes, attempts);
+    } catch (error) {
+      // The group has members on the target, or the target cannot run a share group at all.
+      if (hasCode(error, 'NON_EMPTY_GROUP') || hasCode(error, 'UNSUPPORTED_VERSION')) return;
+      problems.push(problemOf(`share group ${groupId}`, error));
     }
-  }
+  });
   return problems;
+}
+
+function startOffsetOf(
+  offsets: ByPartition<SharePartitionOffset>,
+  { topic, partition }: TopicPartition,
+): number | undefined {
+  const { startOffset, error } = offsets[topic]?.[partition] ?? {};
+  if (error !== undefined) throw new KafkaError(error, `Cannot read the start offset of ${topic}-${partition}`);
+  return startOffset;
 }
