@@ -41,6 +41,7 @@ function unreplicatedFindings({ brokers, metadata }: NodeReport): Finding[] {
   const problem = `One lost disk would destroy records of ${counted(count, 'topic')} with only one replica: ${listed}.`;
   const topics = shellArgument(names.join('|'), '--topic');
   const command = `tidelog topics alter ${topics} --replication-factor ${Math.min(3, brokers.length)}`;
-  const remedy = `Run "${command}". If one replica is enough, set default.replication.factor=1 on every node.`;
+  const forAll = brokers.length >= 3 ? ', or "tidelog cluster grow" for all topics, including the internal ones' : '';
+  const remedy = `Run "${command}"${forAll}. If one replica is enough, set default.replication.factor=1 on every node.`;
   return [finding('low-redundancy', problem, { remedy })];
 }
