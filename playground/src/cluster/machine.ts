@@ -50,6 +50,8 @@ export class Machine {
       stall() {},
       onOperation() {},
     });
+    // The inspector reads the segment files, so no record may wait in a write buffer.
+    this.volume.disk.mayReserve = false;
   }
 
   get state(): ProcessState {

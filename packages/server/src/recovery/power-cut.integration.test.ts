@@ -10,6 +10,8 @@ const values = numbers(0, 5);
 
 async function startWithRecords(size: number, settings = {}): Promise<BackedUpCluster> {
   const cluster = await BackedUpCluster.start(new MemoryBucket(), size, {
+    // The fixture opts out of the default.
+    'log.flush.before.ack': undefined,
     'metadata.log.reserved.bytes': 400_000,
     ...settings,
   });
@@ -61,6 +63,8 @@ test('no record is lost if each node has a corrupt recent batch in another topic
     for (const value of values) await cluster.produce(`t${id}`, [value]);
   }
   const segments = cluster.ids.map((id) => [id, segmentOf(cluster, id, `t${id}`)] as const);
+  // Damage that also keeps the journal from being replayed would count as a possible loss of the whole node.
+  for (const id of cluster.ids) await cluster.node(id).store.checkpointSegments();
   crash(cluster);
   for (const [id, path] of segments) diskOf(cluster, id).flipBit(path, { position: 65, bit: 0 });
   await cluster.start();

@@ -65,6 +65,7 @@ export function longestIterationMs(output: string, since: number): number {
  * a file is replaced atomically.
  */
 const ownFiles = [
+  /^\d+\.journal$/,
   /^__cluster_metadata-0$/,
   /^(meta|bootstrap)\.(properties|checkpoint)(\.next)?$/,
   /-checkpoint(\.next)?$/,
