@@ -48,6 +48,7 @@ test.each([
   ['super.users=User:a;\\\n  User:b;\\\nssl.client.auth = required', 'ssl.client.auth'],
   ['broker.rack=a\\\nlistener.name.a.ssl.client.auth=required', 'listener.name.a.ssl.client.auth'],
   ['client.id=a\\\nbootstrap.servers=kafka:9092', 'bootstrap.servers'],
+  ['sasl.jaas.config=M required \\\n  password="a"; \\\r\nauthorizer.class.name=x', 'authorizer.class.name'],
   ['export KAFKA_AUTHORIZER_CLASS_NAME=x', 'authorizer.class.name'],
   ['- min.insync.replicas: 2', 'min.insync.replicas'],
   ['authorizer class name=x', 'authorizer.class.name'],
@@ -64,6 +65,7 @@ test.each([
   'listeners=A://:1,\\\n  SSL://:2',
   'other=listeners=a',
   'sasl.jaas.config=M required \\\n  ssl.truststore.location="/a";',
+  'sasl.jaas.config=M required password="a;" \\\n  ssl.truststore.location="/a";',
 ])('%j has no lost setting', (lines) => {
   expect(Object.keys(read(lines))).toHaveLength(1);
 });

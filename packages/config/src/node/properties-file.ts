@@ -78,9 +78,9 @@ function rejectLostSetting({ key, value, source, hasEqualsSign, place }: Propert
     const lost = nearMissOf(name, known);
     if (lost !== undefined) throw new Error(`${place()}: ${lost} would be ignored, because ${problem}`);
   };
-  // The options of a JAAS module have the names of settings.
-  const continued = key.endsWith('sasl.jaas.config') ? [] : source.matchAll(/\n\s*(\w+(?:\.[\w-]+)+|listeners)\s*=/g);
-  for (const [, name = ''] of continued) {
+  // The options of a JAAS module have the names of settings, so only the lines after its semicolon count.
+  const lines = key.endsWith('sasl.jaas.config') ? (/;\s*\\\n.*/s.exec(source)?.[0] ?? '') : source;
+  for (const [, name = ''] of lines.matchAll(/\n\s*(\w+(?:\.[\w-]+)+|listeners)\s*=/g)) {
     reject(name, 'the line before it ends with a backslash. Remove that backslash');
   }
   const isSetting = /\.\w/.test(key) || brokerDefinition(key) !== undefined;
