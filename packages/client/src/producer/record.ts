@@ -67,7 +67,7 @@ export type Bytes = Uint8Array | string | null;
 /** Serializes a key or value. Strings are returned as they are and later encoded directly into the batch. */
 export function serialize(topic: AnyTopic, part: SerdeContext['part'], value: unknown): Bytes | Promise<Bytes> {
   if (typeof topic === 'string') return plainBytes(part, value);
-  if (topic[part] === string && typeof value === 'string') return value;
+  if (topic[part] === string && typeof value === 'string' && value.isWellFormed()) return value;
   const bytes = adoptThenable(topic[part].serialize(value ?? null, { topic: topic.name, part }));
   // Validate the serde's output, because the default serde passes through whatever value a JavaScript caller provides.
   if (!(bytes instanceof Promise)) return plainBytes(part, bytes);

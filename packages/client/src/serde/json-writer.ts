@@ -4,8 +4,9 @@ import { mayHaveUnsafeInteger, parseExactJson, stringifyExactJson, type ExactJso
 import { andThen, type MaybePromise } from '../thenable.ts';
 import { orIfInvalid } from './invalid-record.ts';
 import type { JsonReader } from './json-reader.ts';
-import { fitToSchema, hasSameFields } from './schema-fields.ts';
-import type { SchemaNode } from './revive.ts';
+import { afterToJson, fitToSchema, hasSameFields } from './schema-fields.ts';
+import { revive, type SchemaNode } from './revive.ts';
+import { rejectedNamesOf } from './standard-schema.ts';
 
 export interface Written<T> {
   readonly text: string;
@@ -31,8 +32,15 @@ export function writeChecked<T>(
   options: ExactJsonOptions,
 ): MaybePromise<Written<T>> {
   const text = stringifyExactJson(value, options);
-  return andThen(reader(text), (read) => {
-    const path = mayHaveUnsafeInteger(text) ? findChangedInteger(value, read) : undefined;
+  let hasUnsafeInteger = false;
+  let changedInInput: string[] | undefined;
+  // A transform can rename or convert a rounded integer, so that the output does not show it.
+  const checkInput = (input: unknown): void => {
+    hasUnsafeInteger = mayHaveUnsafeInteger(text);
+    if (hasUnsafeInteger) changedInInput = findChangedInteger(value, input);
+  };
+  return andThen(reader(text, checkInput), (read) => {
+    const path = changedInInput ?? (hasUnsafeInteger ? findChangedInteger(value, read) : undefined);
     if (path === undefined) return { text, read };
     // Digits come first, because other languages do not read a number with an exponent as an integer.
     if (options.marksLargeNumbers !== true) return writeChecked(value, reader, { ...options, marksLargeNumbers: true });
@@ -43,7 +51,8 @@ export function writeChecked<T>(
 }
 
 /** Returns the path of a large integer that is sent as a `number` and read as a `bigint`, or the reverse. */
-function findChangedInteger(sent: unknown, read: unknown): string[] | undefined {
+function findChangedInteger(given: unknown, read: unknown): string[] | undefined {
+  const sent = afterToJson(given);
   if (typeof sent === 'bigint' || typeof sent === 'number') {
     const other = typeof sent === 'bigint' ? 'number' : 'bigint';
     return typeof read === other && Math.abs(Number(sent)) > Number.MAX_SAFE_INTEGER ? [] : undefined;
@@ -71,24 +80,33 @@ export function writeFitted<T>(
     first = writeChecked(value, reader, options);
   } catch (error) {
     // The cause may be a field that is not written anyway.
-    const declared = fitToSchema(value, undefined, schema);
+    const declared = fitToSchema(value, schema);
     if (declared === value) throw error;
     return writeFitted(declared, reader, schema, options);
   }
   return andThen(first, ({ text, read }) => {
     if (hasSameFields(value, read)) return text;
     // The caller may have changed its value while an asynchronous schema ran.
-    const sent = first instanceof Promise ? parseExactJson(text) : value;
-    const fitted = fitToSchema(sent, read, schema);
-    if (fitted === sent) return text;
+    const sent = first instanceof Promise ? revive(parseExactJson(text), schema, 'number') : value;
     const writeDeclared = (): MaybePromise<string> =>
-      andThen(writeChecked(fitToSchema(sent, undefined, schema), reader, options), (written) => written.text);
-    const second = orIfInvalid<Written<T> | undefined>(
-      () => writeChecked(fitted, reader, options),
-      () => undefined,
-    );
+      andThen(writeChecked(fitToSchema(sent, schema), reader, options), (written) => written.text);
+    /** Returns undefined if a consumer would not receive the same value. */
+    const writeWithDefaults = (rejectedDefaults: readonly string[]): MaybePromise<string | undefined> => {
+      const fitted = fitToSchema(sent, schema, { output: read, rejectedDefaults });
+      if (fitted === sent) return text;
+      const write = (): MaybePromise<string | undefined> =>
+        andThen(writeChecked(fitted, reader, options), (again) =>
+          isDeepStrictEqual(again.read, read) ? again.text : undefined,
+        );
+      // A default need not be valid, as in `z.url().default('')`. The other defaults are still written.
+      return orIfInvalid(write, (error) => {
+        const names = rejectedDefaults.length === 0 ? rejectedNamesOf(error) : [];
+        return names.length === 0 ? undefined : writeWithDefaults(names);
+      });
+    };
+    const second = writeWithDefaults([]);
     if (first instanceof Promise || !(second instanceof Promise))
-      return andThen(second, (again) => (again && isDeepStrictEqual(again.read, read) ? again.text : writeDeclared()));
+      return andThen(second, (fittedText) => fittedText ?? writeDeclared());
     // Zod reports the exception of a synchronous check as a rejection. The write must stay synchronous.
     second.catch(() => undefined);
     return writeDeclared();

@@ -99,9 +99,31 @@ test('a number that the validator expects is never a bigint, and keeps its digit
   }
 });
 
+test.for<[string, AnySerde, unknown]>([
+  ['renames it', json(z.object({ id: z.number() }).transform((order) => ({ key: order.id }))), { id }],
+  ['converts it', json(z.object({ id: z.number().transform(String) })), { id }],
+  ['has no JSON Schema', json(opaque(z.object({ id: z.number().transform(String) }))), { id }],
+  ['receives it from toJSON', json(z.object({ id: z.number() })), { toJSON: () => ({ id }) }],
+])('a bigint is not rounded for a validator that %s', async ([, serde, value]) => {
+  await expect(write(serde, value)).rejects.toThrow('Invalid id: a consumer would round this bigint');
+});
+
 test('a union of number and bigint receives a bigint only for a large integer', async () => {
-  const serde = json(z.union([z.number(), z.bigint()]).array());
-  expect(await roundTrip(serde, [1, id, 1e19])).toStrictEqual([1, id, 1e19]);
+  for (const number of [z.number(), z.number().positive(), z.number().nullable()]) {
+    const serde = json(z.union([number, z.bigint()]).array());
+    expect(await roundTrip(serde, [1, id, 1e19])).toStrictEqual([1, id, 1e19]);
+  }
+  expect(await roundTrip(json(z.int().or(z.bigint()).array()), [1, id])).toStrictEqual([1, id]);
+});
+
+test('a union receives a bigint for a small integer that its number rejects', async () => {
+  expect(await roundTrip(json(z.literal(-1).or(z.bigint())), 7n)).toBe(7n);
+});
+
+test('half of an emoji is rejected as a string value, but keeps its bytes as a key', async () => {
+  const half = '🍕'.slice(0, 1);
+  await expect(write(string, half)).rejects.toThrow('lone surrogate');
+  expect(string.serialize(half, keyContext)).toEqual(Buffer.from(half));
 });
 
 test('a preprocessing step still receives the string that it needs', async () => {
@@ -137,6 +159,17 @@ test.for<[string, StandardSchema<unknown>, unknown, unknown]>([
   ['a record of arrays', z.record(z.string(), user.nullable().array()), { a: [row] }, { a: [{ name: 'ann' }] }],
   ['a recursive schema', nested, { ...row, friends: [row] }, { name: 'ann', friends: [{ name: 'ann' }] }],
   ['a union', z.union([user, z.object({ passwordHash: z.string() })]), row, { name: 'ann' }],
+  [
+    'a discriminated union with a transform',
+    z
+      .discriminatedUnion('kind', [
+        user.extend({ kind: z.literal('profile') }),
+        z.object({ kind: z.literal('reset'), passwordHash: z.string() }),
+      ])
+      .transform((event) => ({ event })),
+    { ...row, kind: 'profile' },
+    { name: 'ann', kind: 'profile' },
+  ],
   ['an intersection', user.and(z.object({ age: z.number() })), { ...row, age: 1 }, { name: 'ann', age: 1 }],
   ['a transform of a field', z.object({ name: z.string().transform((name) => `${name}!`) }), row, { name: 'ann' }],
   ['a transform that renames', user.transform(({ name }) => ({ login: name })), row, { name: 'ann' }],
@@ -179,6 +212,21 @@ test('a generated default is fixed when it is sent, and a transform takes effect
 test('a default that its own schema would reject is left to the consumer', async () => {
   const serde = json(user.extend({ note: z.string().min(1).default('') }));
   expect(await write(serde, row)).toBe('{"name":"ann"}');
+});
+
+test('a generated default is fixed although other defaults are invalid', async () => {
+  const schema = z.object({
+    id: z.uuid().default(() => crypto.randomUUID()),
+    email: z.email().default(''),
+    site: z.url().default(''),
+  });
+  for (const serde of [json(schema), json(opaque(schema)), json(schema.refine(() => Promise.resolve(true)))])
+    expect(await write(serde, row)).toMatch(/^\{"id":"[\w-]{36}"\}$/);
+});
+
+test('an asynchronous schema that removes a field accepts a large number', async () => {
+  const serde = json(user.extend({ nanos: z.number() }).refine(() => Promise.resolve(true)));
+  expect(await roundTrip(serde, { ...row, nanos: 1e19 })).toStrictEqual({ name: 'ann', nanos: 1e19 });
 });
 
 test('an asynchronous write has the value from the time of the call', async () => {

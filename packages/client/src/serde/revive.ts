@@ -37,9 +37,10 @@ export function declaresRevived(root: SchemaNode): boolean {
 /**
  * Makes an integer a `bigint` where the schema has the format `int64` or `uint64`, and a `number` where it has the type
  * `number`. Makes a timestamp a `Date` where the schema has `dateFormat` and allows no string.
+ * `preferred` decides for a safe integer if the schema allows both a bigint and only some numbers.
  * Changes `parsed` in place, and returns it.
  */
-export function revive(parsed: unknown, root: SchemaNode): unknown {
+export function revive(parsed: unknown, root: SchemaNode, preferred: 'number' | 'bigint'): unknown {
   function convert(value: unknown, schemas: readonly (SchemaNode | undefined)[]): unknown {
     if (value === null || typeof value === 'boolean' || schemas.length === 0) return value;
     if (typeof value === 'string' && parseTimestamp(value) === undefined) return value;
@@ -59,7 +60,10 @@ export function revive(parsed: unknown, root: SchemaNode): unknown {
       return value;
     }
     if (nodes.some(({ anyOf = [] }) => anyOf.some(isBigint) && anyOf.some(isAnyNumber))) return value;
-    if (nodes.some(isBigint)) return Number.isSafeInteger(value) ? BigInt(value as number) : value;
+    if (nodes.some(isBigint)) {
+      const staysNumber = preferred === 'number' && nodes.some(isNumber);
+      return Number.isSafeInteger(value) && !staysNumber ? BigInt(value as number) : value;
+    }
     return nodes.some(({ type }) => type?.includes('number')) ? Number(value) : value;
   }
   return convert(parsed, [root]);
@@ -67,6 +71,10 @@ export function revive(parsed: unknown, root: SchemaNode): unknown {
 
 function isBigint({ format }: SchemaNode): boolean {
   return format === 'int64' || format === 'uint64';
+}
+
+function isNumber(node: SchemaNode): boolean {
+  return !isBigint(node) && (node.type?.includes('number') === true || node.type?.includes('integer') === true);
 }
 
 function isAnyNumber(node: SchemaNode): boolean {

@@ -46,11 +46,14 @@ type TextParser<T> = (text: string) => T | Promise<T>;
  */
 const textParsers = new WeakMap<object, TextParser<unknown>>();
 
-/** A serde for UTF-8 strings. */
-export const string: Serde<string> = ofText(
-  (value) => value,
-  (text) => text,
-);
+/** A serde for UTF-8 strings. Writing a value with a lone surrogate, such as half of an emoji, throws a `TypeError`. */
+export const string: Serde<string> = ofText(checkedString, (text) => text);
+
+function checkedString(value: string, { part }: SerdeContext): string {
+  // A key must keep its bytes.
+  if (part === 'key' || typeof value !== 'string' || value.isWellFormed()) return value;
+  throw new TypeError('Invalid value: UTF-8 cannot encode a lone surrogate. To replace it, call toWellFormed()');
+}
 
 /** A serde for raw bytes. A consumed buffer shares memory with its whole fetch response, so copy it to retain it. */
 export const bytes: Serde<Buffer> = {

@@ -102,9 +102,19 @@ function isThrownSynchronously(schema: object, value: unknown, rejection: unknow
 
 function outputOf<T>(result: Result<T>): T {
   if (result.issues === undefined) return result.value;
-  const texts = Array.from(result.issues, ({ message, path = [] }) => {
-    const keys = Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
-    return keys.length === 0 ? message : `${keys.join('.')}: ${message}`;
+  const texts = Array.from(result.issues, (issue) => {
+    const keys = keysOf(issue);
+    return keys.length === 0 ? issue.message : `${keys.join('.')}: ${issue.message}`;
   });
   throw new InvalidRecordError(`The value does not match the schema: ${texts.join('; ')}`, { cause: result.issues });
+}
+
+/** Returns the field names in the paths of a validation error's issues. */
+export function rejectedNamesOf(error: unknown): string[] {
+  const issues = error instanceof InvalidRecordError && Array.isArray(error.cause) ? (error.cause as Issue[]) : [];
+  return Array.from(issues, keysOf).flat();
+}
+
+function keysOf({ path = [] }: Issue): string[] {
+  return Array.from(path, (step) => String(typeof step === 'object' ? step.key : step));
 }
