@@ -3,6 +3,7 @@ import { RateLimitedLog } from '@tidelog/base';
 import { createTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { Producer } from '../../producer/producer.ts';
+import { anyRecordSize, codecForCopies } from '../../producer/tool-options.ts';
 import { errorText } from '../../queue/core/error-text.ts';
 import type { Message } from '../message.ts';
 
@@ -11,8 +12,6 @@ import type { Message } from '../message.ts';
  * contain more headers than would fit in memory once decoded.
  */
 const maxCopiedHeaders = 100_000;
-/** Records of at least this size are compressed, so that one near max.message.bytes still fits with the new headers. */
-const compressedFromBytes = 64 * 1024;
 
 /** Tidelog keeps the records of a topic with this setting forever, unless a retention time is set explicitly. */
 const config = { 'errors.deadletterqueue.group.enable': true };
@@ -31,8 +30,7 @@ export class DeadLetters {
     this.#group = group;
     this.#log = new RateLimitedLog(cluster.world, cluster.logger);
     this.topic = topic;
-    // Leave the size limit to the dead-letter topic's max.message.bytes.
-    this.#producer = new Producer(cluster, { maxRequestBytes: Number.MAX_SAFE_INTEGER, closeTimeoutMs: 0 });
+    this.#producer = new Producer(cluster, { ...anyRecordSize, closeTimeoutMs: 0 });
   }
 
   /** Writes the message with `dead-letter-*` headers. Resolves when all in-sync replicas have acknowledged it. */
@@ -57,7 +55,8 @@ export class DeadLetters {
       await this.#creation;
       this.#creation = undefined;
     }
-    this.#producer.setCompression((key?.length ?? 0) + (value?.length ?? 0) >= compressedFromBytes ? 'gzip' : 'none');
+    // With compression, a record near max.message.bytes still fits with the new headers.
+    this.#producer.setCompression(codecForCopies([message]));
     // With the original timestamp, retention could delete the dead letter at once.
     const send = () => this.#producer.send(this.topic, { key, value, headers });
     // The active span is that of the call that started the consumer.
