@@ -8,7 +8,7 @@ import { collect, keyValues, wholeNumber, withCommonOptions, type CommonFlags } 
 import { printJson } from '../support/output.ts';
 import { duplicateSignalMs } from '../support/stop-signal.ts';
 import { Deliveries, placeText, type InputPlace } from '../records/deliveries.ts';
-import { InputTooLargeError, linesOf, wholeOf } from '../records/input-lines.ts';
+import { InputTooLargeError, linesByChunkOf, wholeOf } from '../records/input-lines.ts';
 import { recordOfJson } from '../records/json-record.ts';
 import { recordOfLine, type LineFormat } from '../records/record-input.ts';
 import {
@@ -160,30 +160,36 @@ async function stream({ kafka, producer, topic, parse, prepare, flags }: StreamJ
   if (flags.file.length === 0 && process.stdin.isTTY)
     console.error('Enter one record per line. Press Ctrl-D to finish.');
   const deliveries = new Deliveries(producer, topic);
-  const send = async (record: PlainRecord, place: InputPlace): Promise<boolean> => {
-    checkNotExpired(record, expiryMs);
-    const prepared = await prepare(record);
-    checkSize(prepared, maxRecordBytes);
-    return await deliveries.send(prepared, place);
-  };
   let place: InputPlace = { source: 'standard input' };
-  async function sendFile(path: string | undefined): Promise<boolean> {
+  const sendPrepared = (record: PlainRecord): Promise<void> => {
+    checkSize(record, maxRecordBytes);
+    return deliveries.send(record, place);
+  };
+  const send = (record: PlainRecord): Promise<void> => {
+    checkNotExpired(record, expiryMs);
+    const prepared = prepare(record);
+    return prepared instanceof Promise ? prepared.then(sendPrepared) : sendPrepared(prepared);
+  };
+  async function sendFile(path: string | undefined): Promise<void> {
     const input = path === undefined ? process.stdin : createReadStream(path);
     const source = path ?? 'standard input';
     place = { source };
-    if (flags.whole === true) return await send({ value: await wholeOf(input, maxInputBytes) }, place);
+    if (flags.whole === true) return await send({ value: await wholeOf(input, maxInputBytes) });
     let line = 1;
     place = { source, line };
-    for await (const bytes of linesOf(input, maxInputBytes)) {
-      const record = parse(bytes);
-      if (record !== undefined && !(await send(record, place))) return false;
-      place = { source, line: ++line };
+    for await (const lines of linesByChunkOf(input, maxInputBytes)) {
+      for (const bytes of lines) {
+        const record = parse(bytes);
+        if (record !== undefined) await send(record);
+        if (deliveries.hasInvalidRecord) return;
+        place = { source, line: ++line };
+      }
     }
-    return true;
   }
   let inputError: Error | undefined;
   try {
-    for (const path of flags.file.length === 0 ? [undefined] : flags.file) if (!(await sendFile(path))) break;
+    for (const path of flags.file.length === 0 ? [undefined] : flags.file)
+      if (!deliveries.hasInvalidRecord) await sendFile(path);
   } catch (error) {
     const exceedsTopic = error instanceof InputTooLargeError && maxInputBytes === maxRecordBytes;
     inputError = new Error(`${placeText(place)}: ${exceedsTopic ? tooLargeText(maxRecordBytes) : reasonOf(error)}`);

@@ -32,11 +32,15 @@ export class Deliveries {
     this.#topic = topic;
   }
 
-  /** Resolves when the next record may follow. Returns false if none should, because a record was invalid. */
-  async send(record: PlainRecord, place: InputPlace): Promise<boolean> {
+  /** True if no further record should be sent. */
+  get hasInvalidRecord(): boolean {
+    return this.#hasInvalidRecord;
+  }
+
+  /** Resolves when the next record may follow. */
+  send(record: PlainRecord, place: InputPlace): Promise<void> {
     this.#producer.send(this.#topic, record).then(this.#onWritten, (error: unknown) => this.#onFailed(error, place));
-    await (++this.#sent % unflushedMax === 0 ? this.#producer.flush() : this.#producer.ready());
-    return !this.#hasInvalidRecord;
+    return ++this.#sent % unflushedMax === 0 ? this.#producer.flush() : this.#producer.ready();
   }
 
   /** Waits for the records in flight, and returns the number written. Throws if any failed, or the input has. */

@@ -15,23 +15,33 @@ const markStartMin = 0xef;
  * Throws as soon as a line exceeds `maxBytes`.
  */
 export async function* linesOf(stream: Input, maxBytes = Infinity): AsyncGenerator<Buffer, void, undefined> {
+  for await (const lines of linesByChunkOf(stream, maxBytes)) yield* lines;
+}
+
+/** Like `linesOf`, but faster, because only each chunk is awaited. Read all lines of a chunk before the next. */
+export async function* linesByChunkOf(stream: Input, maxBytes: number): AsyncGenerator<Iterable<Buffer>> {
   const line = new LimitedBytes(maxBytes);
   let isAfterReturn = false;
-  for await (const chunk of withoutByteOrderMark(stream)) {
-    let start = 0;
-    for (let end = 0; end < chunk.length; end++) {
-      const byte = chunk[end];
-      const completesEnding = isAfterReturn && byte === lineFeed;
-      isAfterReturn = byte === carriageReturn;
-      if (byte !== lineFeed && !isAfterReturn) continue;
-      line.add(chunk.subarray(start, end));
+  function* split(chunk: Buffer): Generator<Buffer> {
+    for (let start = 0; start < chunk.length;) {
+      const end = lineEndOf(chunk, start);
+      const completesEnding = isAfterReturn && chunk[start] === lineFeed;
+      isAfterReturn = chunk[end] === carriageReturn;
+      if (end > start) line.add(chunk.subarray(start, end));
       start = end + 1;
-      if (!completesEnding) yield line.take();
+      if (end < chunk.length && !completesEnding) yield line.take();
     }
-    line.add(chunk.subarray(start));
   }
+  for await (const chunk of withoutByteOrderMark(stream)) yield split(chunk);
   const last = line.take();
-  if (last.length > 0) yield last;
+  if (last.length > 0) yield [last];
+}
+
+/** Returns the index of the next LF or CR, or the chunk's length. */
+function lineEndOf(chunk: Buffer, start: number): number {
+  let end = start;
+  while (end < chunk.length && chunk[end] !== lineFeed && chunk[end] !== carriageReturn) end++;
+  return end;
 }
 
 /** Returns all bytes of a stream. Throws as soon as they exceed `maxBytes`. */

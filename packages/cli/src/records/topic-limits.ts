@@ -23,7 +23,11 @@ export function tooLargeText(maxBytes: number): string {
 
 /** Throws if an uncompressed record is too large. The broker would reject it too, but only after later records. */
 export function checkSize({ key, value }: PlainRecord, maxBytes: number): void {
-  if (Buffer.byteLength(key ?? '') + Buffer.byteLength(value ?? '') > maxBytes) throw new Error(tooLargeText(maxBytes));
+  if (sizeOf(key) + sizeOf(value) > maxBytes) throw new Error(tooLargeText(maxBytes));
+}
+
+function sizeOf(part: PlainRecord['key']): number {
+  return typeof part === 'string' ? Buffer.byteLength(part) : (part?.length ?? 0);
 }
 
 /**
