@@ -181,6 +181,10 @@ test.for([
   ['^{[a-z]+}]$', '{a}]', 'a'],
   [String.raw`\Aa\z`, 'a', 'Aaz'],
   ['(?i)^a|^b', 'B', 'c'],
+  ['^(?i)ab$', 'aB', 'cab'],
+  [String.raw`^\p{Alnum}+[\p{Punct}\p{Digit}-]+\p{XDigit}$`, 'a1`9-F', 'é1`9-F'],
+  [String.raw`^\p{IsLatin}[\p{IsAlphabetic}\h]+\R$`, 'éя \r\n', 'яя \r\n'],
+  [String.raw`^\Q1.0 [a]\E\\Q$`, '1.0 [a]\\Q', '1x0 [a]\\Q'],
 ] as const)('the pattern %s can be used, although the u flag rejects it', ([pattern, good, bad]) => {
   const references = [{ name: 'code.json', schema: JSON.stringify({ pattern }) }];
   const properties = { own: { pattern }, referenced: { $ref: 'code.json' }, data: { const: { pattern } } };
