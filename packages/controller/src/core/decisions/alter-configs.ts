@@ -72,10 +72,21 @@ function* decide(
       ? rejection(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.')
       : planConfigChanges(context, resource, configs, { replace });
     if ('errorCode' in planned) return { resourceType, resourceName, ...planned };
-    if (!validateOnly) records.push(...planned);
+    if (!validateOnly) {
+      records.push(...planned);
+      noteExplicitMinIsr(context, resource);
+    }
     return { resourceType, resourceName, errorCode: ErrorCode.NONE, errorMessage: null };
   });
   return { records: [...records, ...consequences(context, records)], response: { responses } };
+}
+
+/** The value can equal the one that the controller has chosen, so the metadata does not show that it is explicit. */
+function noteExplicitMinIsr({ image, sessions }: DecisionContext, resource: ResourceChanges): void {
+  const { resourceType, resourceName, configs } = resource;
+  if (resourceType !== ConfigResourceType.TOPIC || !configs.some(({ name }) => name === minInSyncReplicasKey)) return;
+  const topic = image.topics.get(resourceName);
+  if (topic !== undefined) sessions.earlyTopics.onMinIsrSet(topic.id);
 }
 
 /**

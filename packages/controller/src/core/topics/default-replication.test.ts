@@ -68,6 +68,21 @@ test.for([1, 2])('a default topic of the first %i broker(s) gets three replicas 
   expect(minInSyncReplicas(harness.context, 't')).toBe(2);
 });
 
+test.for<[string, number]>([
+  ['min.insync.replicas', 1],
+  ['retention.ms', 2],
+])('after an operator has set %s to 1, a third broker leaves an early topic a minimum ISR of %i', ([name, minimum]) => {
+  const harness = clusterOf(2, { 'process.roles': ['controller'] });
+  harness.now += brokerStartupMs;
+  const { topicId } = harness.createTopic('t');
+  const configs = [{ name, configOperation: ConfigOperation.SET, value: '1' }];
+  const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: 't', configs }];
+  harness.decide((context) => decideIncrementalAlterConfigs(context, { resources, validateOnly: false }));
+  harness.bringUp([3]);
+  expect(harness.state.image.balancer.replicationFactors).toEqual([{ topicId, replicas: 3 }]);
+  expect(minInSyncReplicas(harness.context, 't')).toBe(minimum);
+});
+
 test.for<[TestSettings, number]>([
   [{}, lateBrokerMs + 1],
   [{ 'default.replication.factor': 1 }, 0],

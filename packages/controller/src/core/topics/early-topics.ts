@@ -18,25 +18,31 @@ export interface EarlyTopic {
 
 export class EarlyTopics {
   /** In the order of their creation. */
-  readonly #topics = new Set<EarlyTopic>();
+  readonly #topics = new Map<Uuid, EarlyTopic>();
 
   add(topic: EarlyTopic): void {
     this.#expire(topic.createdAt);
-    this.#topics.add(topic);
+    this.#topics.set(topic.topicId, topic);
+  }
+
+  /** Records that an operator has set the topic's min.insync.replicas, which then stays as it is. */
+  onMinIsrSet(topicId: Uuid): void {
+    const topic = this.#topics.get(topicId);
+    if (topic !== undefined) this.#topics.set(topicId, { ...topic, hasMinIsrOverride: false });
   }
 
   /** Returns the recent topics, and forgets them. */
   take(now: Millis): EarlyTopic[] {
     this.#expire(now);
-    const topics = [...this.#topics];
+    const topics = [...this.#topics.values()];
     this.#topics.clear();
     return topics;
   }
 
   #expire(now: Millis): void {
-    for (const topic of this.#topics) {
+    for (const topic of this.#topics.values()) {
       if (now - topic.createdAt <= lateBrokerMs) return;
-      this.#topics.delete(topic);
+      this.#topics.delete(topic.topicId);
     }
   }
 }
