@@ -100,7 +100,8 @@ export function settingsDuringCopy(
 
 /**
  * Returns true if the copy must inherit retention.ms. Tidelog counts an unset retention from a record's arrival, so the
- * same value as an override would delete the records with old timestamps at once. `inherited` has the target's defaults.
+ * same value as an override would delete the records with old timestamps at once. `inherited` has the target's
+ * defaults.
  */
 export function inheritsRetention(source: Settings, inherited: Settings, copy: Settings): boolean {
   const wanted = retentionFromArrival(source);
