@@ -200,6 +200,7 @@ const withBrokerProbes = (nodeId: number, probes: Record<number, ProbeResult>): 
 
 const diskFaults: [string, Partial<DirectoryReport>, string][] = [
   ['slow', { writeTest: { latencyMs: 3000, pendingMs: 1500 } }, 'disk-slow'],
+  ['late in two tests in a row', { writeTest: { latencyMs: 1200, pendingMs: 1100 } }, 'disk-slow'],
   ['slow under load', { pendingWriteMs: 2500 }, 'disk-slow'],
   ['hung while idle', { writeTest: { ...tested, pendingMs: 12_000 } }, 'disk-hung'],
   ['hung in a read', { pendingReadMs: 12_000 }, 'disk-hung'],
@@ -788,6 +789,7 @@ describe('a lack of CPU', () => {
   test.each([
     { latencyMs: 3000, pendingMs: 0, causes: ['broker-busy'] },
     { latencyMs: 0, pendingMs: 1500, causes: ['unknown', 'broker-busy'] },
+    { latencyMs: 1500, pendingMs: 1500, causes: ['unknown', 'broker-busy'] },
     { latencyMs: 0, pendingMs: 4000, causes: ['disk-slow', 'broker-busy'] },
     { latencyMs: 0, pendingMs: 10_000, causes: ['disk-hung', 'broker-busy'] },
   ])('explains a slow write, but not a pending one: $causes', ({ latencyMs, pendingMs, causes }) => {

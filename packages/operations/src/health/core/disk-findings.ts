@@ -66,7 +66,9 @@ function directoryFinding(directory: DirectoryReport, node: NodeDisks): Finding 
   if (isFull) return spaceFinding(subject, directory, nodeId);
   if (writeTest?.error !== undefined) return writeErrorFinding(subject, writeTest.error, nodeId);
   const slowestMs = Math.max(waitMs, latencyMs);
-  if (slowestMs >= slowDiskMs(node)) {
+  // A single late test is inconclusive. If the previous one was late too, checking again would add nothing.
+  const isLateAgain = testMs > 0 && latencyMs >= maxPendingTestMs && !isAtLimit(node.cpu?.recent);
+  if (isLateAgain || slowestMs >= slowDiskMs(node)) {
     return finding('disk-slow', `${subject} needs at least ${duration(slowestMs)} to complete a ${operation}.`, {
       nodeId,
     });
