@@ -1,19 +1,13 @@
-/** CRC-32C (Castagnoli). Uses the CPU instruction if the native library is available, and lookup tables otherwise. */
+/** CRC-32C (Castagnoli). Uses `node:zlib`, and lookup tables on the versions of Node.js that lack it. */
+import zlib from 'node:zlib';
 import type { Chunks } from './chunks.ts';
-import { nativeLibrary } from '../native-library.ts';
 
 type Crc = (bytes: Uint8Array, seed: number) => number;
 
-const native = nativeLibrary('@node-rs/crc32', import.meta.url) as () => { readonly crc32c: Crc } | undefined;
-
-/** Selected on first use, because loading the native library takes longer than some CLI commands take in total. */
-let checksum: Crc = (bytes, seed) => {
-  checksum = native()?.crc32c ?? crc32cByTables;
-  return checksum(bytes, seed);
-};
+const checksum: Crc = (zlib as { readonly crc32c?: Crc }).crc32c ?? crc32cByTables;
 
 /** Below this input size, the lookup tables are faster than a call into native code. */
-const nativeBytesMin = 256;
+const nativeBytesMin = 128;
 
 /** Returns the CRC-32C of `bytes`. To continue a checksum, pass the CRC of the preceding bytes as `seed`. */
 export function crc32c(bytes: Uint8Array, seed = 0): number {
