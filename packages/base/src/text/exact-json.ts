@@ -103,7 +103,7 @@ function hasOrdinaryContents(value: object, depth: number): boolean {
   const { constructor } = value;
   if (constructor !== Object && constructor !== Array) {
     if (constructor === Date) return value instanceof Date && !Number.isNaN(value.getTime());
-    if ('toJSON' in value || isOpaque(value)) return false;
+    if ('toJSON' in value || !hasOwnContents(value)) return false;
   }
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index++) if (!isOrdinary(value[index], depth + 1)) return false;
@@ -119,8 +119,18 @@ function hasOrdinaryContents(value: object, depth: number): boolean {
 function isRepresentable(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value === 'bigint') return exactInteger.test(String(value));
-  if (typeof value === 'object') return value === null || !isOpaque(value);
+  if (typeof value === 'object') return value === null || hasOwnContents(value);
   return typeof value !== 'function' && typeof value !== 'symbol';
+}
+
+/** An instance that has getters but no properties keeps its contents in private fields, and would be written as `{}`. */
+function hasOwnContents(value: object): boolean {
+  if (isOpaque(value)) return false;
+  if (Array.isArray(value) || Object.keys(value).length > 0) return true;
+  // The last prototype is Object.prototype, whose only getter is `__proto__`.
+  for (let type = Object.getPrototypeOf(value); type && Object.getPrototypeOf(type); type = Object.getPrototypeOf(type))
+    if (Object.values(Object.getOwnPropertyDescriptors(type)).some((one) => one.get !== undefined)) return false;
+  return true;
 }
 
 function unrepresentable(path: string, value: unknown): TypeError {

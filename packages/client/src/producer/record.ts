@@ -1,6 +1,6 @@
 /** The record types that applications pass to the producer, and their validation. */
 import type { HeadersInput } from '../message-headers.ts';
-import { string, type SerdeContext } from '../serde/serde.ts';
+import { serializeWith, type SerdeContext } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { adoptThenable } from '../thenable.ts';
 import type { AtomicPart } from './core/batch.ts';
@@ -67,8 +67,7 @@ export type Bytes = Uint8Array | string | null;
 /** Serializes a key or value. Strings are returned as they are and later encoded directly into the batch. */
 export function serialize(topic: AnyTopic, part: SerdeContext['part'], value: unknown): Bytes | Promise<Bytes> {
   if (typeof topic === 'string') return plainBytes(part, value);
-  if (topic[part] === string && typeof value === 'string' && value.isWellFormed()) return value;
-  const bytes = adoptThenable(topic[part].serialize(value ?? null, { topic: topic.name, part }));
+  const bytes = adoptThenable(serializeWith(topic[part], value ?? null, { topic: topic.name, part }));
   // Validate the serde's output, because the default serde passes through whatever value a JavaScript caller provides.
   if (!(bytes instanceof Promise)) return plainBytes(part, bytes);
   const checked = bytes.then((later) => plainBytes(part, later));

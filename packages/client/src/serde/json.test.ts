@@ -85,6 +85,24 @@ test.for([NaN, -Infinity, new Set([1]), new Map(), /a/, new Error('a'), new Date
   },
 );
 
+test('an instance that has only private fields is rejected, and one without any state is not', async () => {
+  class Money {
+    readonly #cents = 5;
+    get cents(): number {
+      return this.#cents;
+    }
+  }
+  class Price extends Money {}
+  class Ping {
+    describe(): string {
+      return 'ping';
+    }
+  }
+  for (const price of [new Money(), new Price()])
+    await expect(write(json(), { price })).rejects.toThrow('Invalid price: JSON cannot represent');
+  expect(await write(json(), [new Ping(), {}, Object.create(null)])).toBe('[{},{},{}]');
+});
+
 test('a value that would overflow the stack is rejected', async () => {
   const deep: unknown = JSON.parse('['.repeat(100_000) + ']'.repeat(100_000));
   await expect(write(json(), deep)).rejects.toThrow('nested too deeply');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bytes, double, int32, int64, json, nullable, string, textParserOf, type Serde } from './serde.ts';
+import { bytes, double, int32, int64, json, nullable, serializeWith, string, textParserOf, type Serde } from './serde.ts';
 import { topic } from './topic.ts';
 
 const context = { topic: 't', part: 'value' } as const;
@@ -47,4 +47,15 @@ test('overriding deserialize on a copied serde disables the text fast path', () 
   expect(textParserOf(nullable(string))?.('text')).toBe('text');
   expect(textParserOf({ ...string, deserialize: () => 'mine' })).toBeUndefined();
   expect(textParserOf(bytes)).toBeUndefined();
+});
+
+test('the producer takes the text of a text-based serde, unless a copy overrides serialize', () => {
+  expect(serializeWith(json(), { a: 'ü' }, context)).toBe('{"a":"ü"}');
+  expect(serializeWith(nullable(json()), [], context)).toBe('[]');
+  expect(serializeWith(nullable(string), null, context)).toBeNull();
+  expect(serializeWith({ ...json(), serialize: () => Buffer.of(7) }, 1, context)).toEqual(Buffer.of(7));
+});
+
+test.for([null, 1])('the string serde does not write %s', (value) => {
+  expect(() => serializeWith(string, value as never, context)).toThrow(TypeError);
 });

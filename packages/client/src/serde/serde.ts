@@ -37,7 +37,7 @@ export interface Serde<T, Input = T> {
 }
 
 type Deserialize<T> = (bytes: Buffer | null, context: SerdeContext) => T | Promise<T>;
-type TextFormat<T> = (value: T, context: SerdeContext) => MaybePromise<string>;
+type TextFormat<T> = (value: T, context: SerdeContext) => MaybePromise<string | Buffer>;
 type TextParser<T> = (text: string) => T | Promise<T>;
 
 /**
@@ -45,13 +45,17 @@ type TextParser<T> = (text: string) => T | Promise<T>;
  * the function, so a copy of a serde that overrides `deserialize` does not inherit the parser.
  */
 const textParsers = new WeakMap<object, TextParser<unknown>>();
+/** Likewise maps a serde's `serialize` function to one that returns a string instead of a Buffer. */
+const textFormats = new WeakMap<object, (value: never, context: SerdeContext) => unknown>();
 
 /** A serde for UTF-8 strings. Writing a value with a lone surrogate, such as half of an emoji, throws a `TypeError`. */
 export const string: Serde<string> = ofText(checkedString, (text) => text);
 
-function checkedString(value: string, { part }: SerdeContext): string {
+function checkedString(value: string, { part }: SerdeContext): string | Buffer {
+  // A JavaScript caller can pass anything. This copies bytes, and throws for null or a number.
+  if (typeof value !== 'string') return Buffer.from(value);
   // A key must keep its bytes.
-  if (part === 'key' || typeof value !== 'string' || value.isWellFormed()) return value;
+  if (part === 'key' || value.isWellFormed()) return value;
   throw new TypeError('Invalid value: UTF-8 cannot encode a lone surrogate. To replace it, call toWellFormed()');
 }
 
@@ -149,11 +153,12 @@ export function nullable<T, Input = T>(serde: Serde<T, Input>): Serde<T | null, 
   };
   const parse = textParserOf(serde);
   if (parse !== undefined) textParsers.set(deserialize, parse);
-  return {
-    serialize: (value, context) => (value === null ? null : serde.serialize(value, context)),
-    deserialize,
-    usesRegistry: serde.usesRegistry,
-  };
+  const serialize: Serde<T, Input | null>['serialize'] = (value, context) =>
+    value === null ? null : serde.serialize(value, context);
+  textFormats.set(serialize, (value: Input | null, context) =>
+    value === null ? null : serializeWith(serde, value, context),
+  );
+  return { serialize, deserialize, usesRegistry: serde.usesRegistry };
 }
 
 /** Returns the parser of a text-based serde, which lets the consumer decode a string without allocating a Buffer. */
@@ -161,14 +166,22 @@ export function textParserOf({ deserialize }: { readonly deserialize: object }):
   return textParsers.get(deserialize);
 }
 
-function ofText<T>(format: TextFormat<T>, parse: TextParser<T>): Serde<T> {
-  const deserialize: Deserialize<T> = (bytes, context) => parse(present(bytes, context).toString('utf8'));
-  textParsers.set(deserialize, parse);
-  return { serialize: (value, context) => andThen(format(value, context), toBytes), deserialize };
+/** Serializes a key or value. A text-based serde returns a string, which the producer encodes directly into a batch. */
+export function serializeWith<Input>(serde: Serde<unknown, Input>, value: Input, context: SerdeContext): unknown {
+  const format = textFormats.get(serde.serialize);
+  return format === undefined ? serde.serialize(value, context) : format(value as never, context);
 }
 
-function toBytes(text: string): Buffer {
-  return Buffer.from(text, 'utf8');
+function ofText<T>(format: TextFormat<T>, parse: TextParser<T>): Serde<T> {
+  const deserialize: Deserialize<T> = (bytes, context) => parse(present(bytes, context).toString('utf8'));
+  const serialize: Serde<T>['serialize'] = (value, context) => andThen(format(value, context), toBytes);
+  textParsers.set(deserialize, parse);
+  textFormats.set(serialize, format);
+  return { serialize, deserialize };
+}
+
+function toBytes(text: string | Buffer): Buffer {
+  return typeof text === 'string' ? Buffer.from(text, 'utf8') : text;
 }
 
 function fixed<T>(size: number, write: (buffer: Buffer, value: T) => void, read: (buffer: Buffer) => T): Serde<T> {
