@@ -1,7 +1,7 @@
 /** Compares @tidelog/client with other JavaScript clients, running them alternately against the same broker. */
 import { Kafka, type ProducerOptions } from '@tidelog/client';
 import type { Benchmark } from '../support/benchmark.ts';
-import { tidelog } from '../support/broker-process.ts';
+import { tidelog, withoutFsync } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { clientNames, type ConsumeJob, type ProduceJob } from '../support/client-job.ts';
 import { confluentDirectory } from '../support/confluent-client.ts';
@@ -27,7 +27,7 @@ export const clients: Benchmark = {
   async run({ rounds, scaled, skip, note }) {
     if (confluentDirectory === undefined) skip("Confluent's client: TIDELOG_BENCH_CONFLUENT is not set");
     const names = clientNames.filter((name) => confluentDirectory !== undefined || !name.startsWith('@confluentinc'));
-    await using broker = await startBroker(tidelog, { 'group.initial.rebalance.delay.ms': 0 });
+    await using broker = await startBroker(tidelog, { ...withoutFsync, 'group.initial.rebalance.delay.ms': 0 });
     const { port, connection } = broker;
     for (const topic of ['written', 'read']) await createTopic(connection, topic, partitions);
     await fill(broker.process.bootstrap, 'read', scaled(consumedRecords), { lingerMs: 5 });

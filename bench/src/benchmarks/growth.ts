@@ -89,7 +89,7 @@ async function deleteSegments(broker: LiveBroker, count: number): Promise<Cost[]
   await configure(broker, { 'segment.ms': hourMs - 1, 'retention.ms': -1 });
   await writeBatches(broker.connection, { topic }, hourlyBatches(count));
   const startSeconds = cpuSeconds(await restart(broker, 'SIGTERM'));
-  await configure(broker, broker.name === productLabels.kafka ? { 'flush.messages': 1 } : { 'flush.before.ack': true });
+  if (broker.name === productLabels.kafka) await configure(broker, { 'flush.messages': 1 });
   for (let i = 0; i < 20; i++) await writeRecord(broker);
   const directory = join(broker.process.dataDirectory, `${topic}-0`);
   const segments = readdirSync(directory).filter((name) => name.endsWith('.log'));

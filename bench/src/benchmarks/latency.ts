@@ -45,14 +45,14 @@ export async function warmUpNewClusters(comparison: ClusterComparison): Promise<
 
 export const light: Benchmark<ClusterComparison> = {
   name: 'light',
-  description: 'latency at 200 records per second with and without fsync, compared with Apache Kafka without it',
+  description: 'latency at 200 records per second, compared with Apache Kafka',
   // The JVM compiles a method after a number of calls, so a light load needs a long warm-up.
   run: (comparison) => compareLatency(comparison, lightLoad, 240_000, latencyAndCpu),
 };
 
 export const keyed: Benchmark<ClusterComparison> = {
   name: 'keyed',
-  description: 'latency at 5,000 records per second with and without fsync, compared with Apache Kafka without it',
+  description: 'latency at 5,000 records per second, compared with Apache Kafka',
   // This load can saturate a small machine, and the CPU time per record is then just the available time.
   run: (comparison) => compareLatency(comparison, keyedLoad, 90_000, latencyPercentiles),
 };
@@ -77,11 +77,9 @@ export const memory: Benchmark = {
 async function compareLatency(comparison: ClusterComparison, load: Workload, maxKafkaMs: number, rowsOf: Rows) {
   await using stack = new AsyncDisposableStack();
   const { systems, measure } = await prepare(stack, comparison, load);
-  const spec = { partitions: comparison.scaled(load.partitions), config: { 'flush.before.ack': true } };
-  await using durable = await createSharedTopic(comparison.clusters.slice(0, 1), spec);
   const slowWrites = watchSlowWrites(comparison);
   return await compareClusters(comparison, {
-    systems: [{ ...must(systems[0]), name: 'Tidelog with fsync', topic: durable.name }, ...systems],
+    systems,
     maxKafkaMs,
     measure,
     report: (compared) => [...measurementsOf(compared, rowsOf), slowWrites()],
@@ -89,13 +87,10 @@ async function compareLatency(comparison: ClusterComparison, load: Workload, max
 }
 
 function measurementsOf(compared: readonly Series<TrafficSample>[], rowsOf: Rows): Measurement[] {
-  const [synced, unsynced, kafka] = compared;
   const generatorLoads = compared.flatMap(({ samples }) => samples.map(({ generatorLoad }) => generatorLoad));
   return [
-    ...rowsOf([unsynced, kafka], 'No fsync'),
-    peakMemory([unsynced, kafka], 'No fsync: memory of the largest broker'),
-    ...rowsOf([synced, kafka], 'Tidelog with fsync, Kafka without'),
-    ...rowsOf([synced, { ...must(unsynced), name: 'Tidelog without fsync' }], 'Tidelog with fsync'),
+    ...rowsOf(compared, '1 KiB records'),
+    peakMemory(compared, 'Memory of the largest broker'),
     { name: 'Load generator CPU, highest of all runs', unit: 'cores', values: generatorLoads, quantile: 1 },
   ];
 }

@@ -4,7 +4,7 @@
  */
 import type { QueueTask } from '../programs/queue-client.ts';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
-import { tidelog } from '../support/broker-process.ts';
+import { tidelog, withoutFsync } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { startBroker } from '../support/live-broker.ts';
 import { compare, type Measurement } from '../support/measurement.ts';
@@ -39,7 +39,7 @@ export const queues: Benchmark = {
 };
 
 async function startQueueBroker(stack: AsyncDisposableStack): Promise<QueueSystem> {
-  const broker = stack.use(await startBroker(tidelog));
+  const broker = stack.use(await startBroker(tidelog, withoutFsync));
   const client = stack.use(new ChildProgram('queue-client.ts', ['tidelog', broker.process.bootstrap]));
   return { name: broker.name, serverPid: broker.pid, client };
 }
@@ -88,7 +88,7 @@ async function addAndRun(
 }
 
 async function largeBacklog({ scaled }: BenchmarkContext): Promise<Measurement[]> {
-  await using broker = await startBroker(tidelog, { 'max.state.bytes': 'job_queues:1000000000' });
+  await using broker = await startBroker(tidelog, { ...withoutFsync, 'max.state.bytes': 'job_queues:1000000000' });
   using client = new ChildProgram('queue-client.ts', ['tidelog', broker.process.bootstrap]);
   const system = { name: broker.name, serverPid: broker.pid, client, jobs: scaled(1_000_000) };
   const queue = newQueue();

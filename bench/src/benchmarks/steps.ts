@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@tidelog/base';
+import type { NewTopic } from '@tidelog/client';
 import type { StepsJob } from '../programs/steps.ts';
 import type { Benchmark } from '../support/benchmark.ts';
 import { ChildProgram } from '../support/child-program.ts';
@@ -31,7 +32,7 @@ const slicesPerRound = 3;
 
 export const steps: Benchmark<ClusterComparison> = {
   name: 'steps',
-  description: 'broker CPU time for fixed work with and without fsync, compared with Apache Kafka without it',
+  description: 'broker CPU time for fixed work, also without fsync, compared with Apache Kafka',
   async run(comparison) {
     const measurements: Measurement[] = [];
     for (const slice of slices) measurements.push(...(await compareSteps(comparison, slice)));
@@ -42,7 +43,15 @@ export const steps: Benchmark<ClusterComparison> = {
 async function compareSteps(comparison: ClusterComparison, slice: (typeof slices)[number]): Promise<Measurement[]> {
   const { clusters, rounds, scaled } = comparison;
   await using stack = new AsyncDisposableStack();
-  const systems = await createTargets(stack, clusters, scaled(partitions));
+  const spec = { partitions: scaled(partitions) };
+  const [optedOut] = await createTargets(stack, clusters.slice(0, 1), {
+    ...spec,
+    config: { 'flush.before.ack': false },
+  });
+  const systems = [
+    { ...must(optedOut), name: 'Tidelog without fsync' },
+    ...(await createTargets(stack, clusters, spec)),
+  ];
   const program = stack.use(new ChildProgram('steps.ts'));
   const workload = { ...slice, steps: scaled(slice.steps), partitions: scaled(partitions) };
   const measure = async ({ pids, bootstrap, topic }: Target): Promise<Work> => {
@@ -61,9 +70,9 @@ async function compareSteps(comparison: ClusterComparison, slice: (typeof slices
       maxKafkaMs: 90_000,
       tidelogMs: 5000,
       measure,
-      report: ([synced, unsynced, kafka]) => [
+      report: ([unsynced, synced, kafka]) => [
+        cpuPerStep([synced, kafka], 'default'),
         cpuPerStep([unsynced, kafka], 'no fsync'),
-        cpuPerStep([synced, { ...must(unsynced), name: 'Tidelog without fsync' }], 'with fsync'),
       ],
     },
   );
@@ -72,25 +81,18 @@ async function compareSteps(comparison: ClusterComparison, slice: (typeof slices
 /** Runs the workload of the performance guide's sizing example on Tidelog, to check the formula. */
 async function measureSizingExample({ clusters, rounds, scaled }: ClusterComparison): Promise<Measurement[]> {
   await using stack = new AsyncDisposableStack();
-  const systems = await createTargets(stack, clusters.slice(0, 1), sizingExample.partitions);
+  const systems = await createTargets(stack, clusters.slice(0, 1), { partitions: sizingExample.partitions });
   const generator = stack.use(new TrafficGenerator());
   const { producers, lingerMs, rate } = sizingExample;
   const traffic = { producers, lingerMs, consumers: 1, rate: scaled(rate), leadInMs: scaled(1000) };
-  const [synced, unsynced] = await alternate(systems, { rounds, warmUpRounds: 1 }, (target) =>
+  const compared = await alternate(systems, { rounds, warmUpRounds: 1 }, (target) =>
     generator.run(target, { ...traffic, topic: target.topic }, () => sleep(scaled(5000))),
   );
   const cores = ({ cpuSeconds, seconds }: Work): number => cpuSeconds / seconds;
-  return [
-    compare([unsynced], cores, { name: exampleMeasurement('no fsync'), unit: 'cores' }),
-    compare([synced], cores, { name: exampleMeasurement('with fsync'), unit: 'cores' }),
-  ];
+  return [compare(compared, cores, { name: exampleMeasurement, unit: 'cores' })];
 }
 
-/** Returns a topic with `flush.before.ack` on Tidelog, followed by a topic without it on each cluster. */
-async function createTargets(stack: AsyncDisposableStack, clusters: readonly LiveCluster[], count: number) {
-  const plain = stack.use(await createSharedTopic(clusters, { partitions: count }));
-  const spec = { partitions: count, config: { 'flush.before.ack': true } };
-  const durable = stack.use(await createSharedTopic(clusters.slice(0, 1), spec));
-  const targets = clusters.map(({ name, pids, bootstrap }): Target => ({ name, pids, bootstrap, topic: plain.name }));
-  return [{ ...must(targets[0]), name: 'Tidelog with fsync', topic: durable.name }, ...targets];
+async function createTargets(stack: AsyncDisposableStack, clusters: readonly LiveCluster[], spec: NewTopic) {
+  const topic = stack.use(await createSharedTopic(clusters, spec));
+  return clusters.map(({ name, pids, bootstrap }): Target => ({ name, pids, bootstrap, topic: topic.name }));
 }

@@ -13,7 +13,7 @@ import { batchesOf, Fetch, ListOffsets } from '@tidelog/protocol';
 import { listAll, openBucket, topicsPrefix } from '@tidelog/remote';
 import type { LoadJob } from '../programs/load.ts';
 import type { Benchmark } from '../support/benchmark.ts';
-import { tidelog } from '../support/broker-process.ts';
+import { tidelog, withoutFsync } from '../support/broker-process.ts';
 import { createTopic, newTopicName, startBroker, type LiveBroker } from '../support/live-broker.ts';
 import { LoadGenerator } from '../support/load-generator.ts';
 import type { Measurement } from '../support/measurement.ts';
@@ -46,8 +46,8 @@ export const tieredStorage: Benchmark = {
       return [];
     }
     await using store = await ObjectStore.start('seaweedfs');
-    await using plain = await startBroker(tidelog);
-    await using tiered = await startBroker(tidelog, { ...store.settings('bench'), ...tieredSettings });
+    await using plain = await startBroker(tidelog, withoutFsync);
+    await using tiered = await startBroker(tidelog, { ...withoutFsync, ...store.settings('bench'), ...tieredSettings });
     using cleanup = new DisposableStack();
     const bucket = cleanup.adopt(await openBucket(createNodeWorld(), store.location('bench')), (one) => one.close());
     const downloadedKeys = new Set<string>();

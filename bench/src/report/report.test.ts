@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Measurement } from '../support/measurement.ts';
-import { durabilities, exampleMeasurement, stepsMeasurement } from '../support/sizing.ts';
+import { exampleMeasurement, stepsMeasurement } from '../support/sizing.ts';
 import { reportOf } from './blocks.ts';
 import { fillBlocks, generatePerformanceFiles } from './generate.ts';
 import { readResults, recordRun, resultsFile, type Run } from './results.ts';
@@ -76,8 +76,7 @@ test.each([
   ['Kafka', 2, 1],
 ])('a latency that %s wins is published only if a quarter of the CPU time was idle', (_, own, theirs) => {
   const pagesAt = (idleShare: number): string[] => {
-    const names = ['No fsync: latency, p50', 'Tidelog with fsync, Kafka without: latency, p50'];
-    const light = runOf('2027-01-01', ...names.map((name) => ({ ...versusKafka(name, 'ms', own, theirs), idleShare })));
+    const light = runOf('2027-01-01', { ...versusKafka('1 KiB records: latency, p50', 'ms', own, theirs), idleShare });
     const { blocks, charts } = reportOf({ light });
     return [...blocks, ...charts].filter(([, text]) => text.includes('2 ms')).map(([name]) => name);
   };
@@ -87,23 +86,24 @@ test.each([
 
 test('the sizing example applies the costs that the steps imply', () => {
   const single = (name: string, value: number): Measurement => ({ name, unit: '', values: [value] });
-  const steps = durabilities.flatMap((durability, index) => [
-    ...[12, 100].map((records) => single(stepsMeasurement(records, durability), (index + 1) * (1500 + 80 * records))),
-    single(exampleMeasurement(durability), index + 0.5),
-  ]);
+  const steps = [
+    ...[12, 100].map((records) => single(stepsMeasurement(records, 'default'), 1500 + 80 * records)),
+    single(stepsMeasurement(100, 'no fsync'), 1),
+    single(exampleMeasurement, 0.5),
+  ];
   const produce = [single('1 KiB records: throughput', 1), single('1 KiB records: broker CPU', 30)];
   const { blocks } = reportOf({ steps: runOf('2027-01-01', ...steps), produce: runOf('2027-01-01', ...produce) });
   expect(blocks.get('sizing costs')?.split('\n').slice(2)).toEqual([
-    '| Produce request | 500 µs | 1,000 µs |',
-    '| Batch | 50 µs | 130 µs |',
-    '| KiB of records | 30 µs | 30 µs |',
+    '| Produce request | 500 µs |',
+    '| Batch | 50 µs |',
+    '| KiB of records | 30 µs |',
   ]);
   expect(blocks.get('sizing example')?.split('\n').slice(2)).toEqual([
-    '| 960 requests/s | 0.48 | 0.96 |',
-    '| 960 batches/s | 0.05 | 0.12 |',
-    '| 4,000 KiB/s | 0.12 | 0.12 |',
-    '| **Estimate** | 0.65 | 1.20 |',
-    '| **Measured** | 0.50 | 1.50 |',
+    '| 240 requests/s | 0.12 |',
+    '| 960 batches/s | 0.05 |',
+    '| 4,000 KiB/s | 0.12 |',
+    '| **Estimate** | 0.29 |',
+    '| **Measured** | 0.50 |',
   ]);
 });
 

@@ -3,13 +3,11 @@
 /** The workload of the guide's worked example: keyed 1 KiB records on three brokers, and one consumer. */
 export const sizingExample = { producers: 4, lingerMs: 50, rate: 4000, partitions: 12 };
 
-export const durabilities = ['no fsync', 'with fsync'] as const;
-export type Durability = (typeof durabilities)[number];
+export type Durability = 'default' | 'no fsync';
 
 export function stepsMeasurement(records: number, durability: Durability): string {
-  return `Steps of ${records} ${records === 1 ? 'record' : 'records'}, ${durability}: broker CPU`;
+  const suffix = durability === 'default' ? '' : ', Tidelog without fsync';
+  return `Steps of ${records} ${records === 1 ? 'record' : 'records'}${suffix}: broker CPU`;
 }
 
-export function exampleMeasurement(durability: Durability): string {
-  return `Sizing example, ${durability}: broker CPU`;
-}
+export const exampleMeasurement = 'Sizing example: broker CPU';
