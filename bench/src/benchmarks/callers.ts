@@ -6,7 +6,7 @@ import { must } from '@tidelog/base';
 import type { CallersJob } from '../programs/concurrent-callers.ts';
 import type { QueueTask } from '../programs/queue-client.ts';
 import type { Benchmark } from '../support/benchmark.ts';
-import { deleteQuickly, products } from '../support/broker-process.ts';
+import { deleteQuickly, products, withoutFsync } from '../support/broker-process.ts';
 import { ChildProgram } from '../support/child-program.ts';
 import { compareClusters, createSharedTopic, type ClusterComparison } from '../support/cluster-comparison.ts';
 import { EmulatedNetwork, missingNetworkSupport, zones } from '../support/emulated-network.ts';
@@ -38,7 +38,7 @@ export const callers: Benchmark = {
     await network.start(zones);
     const clusters: LiveCluster[] = [];
     for (const product of products(context))
-      clusters.push(stack.use(await LiveCluster.start(product, deleteQuickly, network)));
+      clusters.push(stack.use(await LiveCluster.start(product, { ...deleteQuickly, ...withoutFsync }, network)));
     const comparison = { ...context, clusters };
     const measurements: Measurement[] = [];
     for (const workload of workloads) measurements.push(...(await compareWithKafka(comparison, workload)));

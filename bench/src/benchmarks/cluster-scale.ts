@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CreateTopics, ErrorCode, errorName, ListOffsets, Metadata } from '@tidelog/protocol';
 import type { Benchmark } from '../support/benchmark.ts';
-import { tidelog } from '../support/broker-process.ts';
+import { tidelog, withoutFsync } from '../support/broker-process.ts';
 import { brokersSeen, LiveCluster, type LiveNode } from '../support/live-cluster.ts';
 import type { Measurement } from '../support/measurement.ts';
 import { openFiles, residentBytes } from '../support/process-stats.ts';
@@ -21,7 +21,7 @@ export const clusterScale: Benchmark = {
   description: '10,000 partitions with three replicas: creation, idle cost, a metrics scrape and failover',
   rounds: 1,
   async run({ scaled }) {
-    await using cluster = await LiveCluster.start(tidelog);
+    await using cluster = await LiveCluster.start(tidelog, withoutFsync);
     const names = Array.from({ length: scaled(1000) }, (_, i) => `scale-${i}`);
     const before = await cluster.quorum();
     const createSeconds = await create(cluster, names);

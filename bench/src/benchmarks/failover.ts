@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaError } from '@tidelog/client';
 import type { ProcessCluster } from '@tidelog/harness';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
-import { prepareCluster, productLabels, products, type Product } from '../support/broker-process.ts';
+import { prepareCluster, productLabels, products, withoutFsync, type Product } from '../support/broker-process.ts';
 import { compare, type Series } from '../support/measurement.ts';
 import { waitedMs } from '../support/process-stats.ts';
 import { mapSamples } from '../support/rounds.ts';
@@ -42,7 +42,7 @@ export const failover: Benchmark = {
     for (const product of products(context)) {
       const samples: Sample[] = [];
       measured.push({ name: productLabels[product.name], samples });
-      await using cluster = await prepareCluster(product);
+      await using cluster = await prepareCluster(product, withoutFsync);
       for (const node of cluster.nodes) node.spawn();
       await using scenarios = new FailoverScenarios(cluster, context, (sample) => samples.push(sample));
       await scenarios.failLeader('SIGTERM');

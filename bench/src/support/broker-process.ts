@@ -1,7 +1,6 @@
 /**
  * Prepares the brokers that a benchmark measures: Tidelog's bundle as users install it, or Apache Kafka with the JVM
- * flags of its start script. Both get the same settings and otherwise keep their defaults, except that a single
- * Tidelog node does not sync before it acknowledges, so that both have the same durability.
+ * flags of its start script. Both get the same settings and otherwise keep their defaults, so only Tidelog syncs.
  */
 import type { NodeAddress, NodeSettings } from '@tidelog/config';
 import { apacheKafka, ProcessCluster, tidelogBundle, type NodeProcess, type Runtime } from '@tidelog/harness';
