@@ -553,7 +553,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'workers-and-tables': {
     folder: 'packages/client/src',
     sources: [
-      'queue/{job-runner,queue,replacement-order,shared-adds,worker}.ts',
+      'queue/{job-runner,queue,queue-change,queue-sender,replacement-order,shared-adds,worker}.ts',
       'share/share-{consumer,fetcher}.ts',
       'table/{log-reader,table}.ts',
     ],

@@ -1,5 +1,4 @@
 /** Sends requests to the leader of a queue, and creates the queue if it is missing. */
-import type { Millis } from '@tidelog/base';
 import type { RequestFor } from '@tidelog/net';
 import { ErrorCode, type Api, type ResponseOf } from '@tidelog/protocol';
 import type { Admin } from '../admin/admin.ts';
@@ -18,7 +17,7 @@ interface QueueLeaderHost {
   readonly creator: QueueCreator;
 }
 
-interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry' | 'onUploadProgress'> {
+export interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'retry' | 'onUploadProgress'> {
   /** The deadline of a call that has begun earlier. It replaces `timeoutMs` and `signal`. */
   readonly deadline?: RetryDeadline;
   /** Creates a missing queue instead of failing with `UNKNOWN_TOPIC_OR_PARTITION`. */
@@ -31,63 +30,6 @@ interface SendOptions extends CallOptions, Pick<RequestOptions, 'purpose' | 'ret
 export type Send<Result> = (onRetry: (failure: unknown) => void) => Promise<Result>;
 
 export const isMissingQueue = (error: unknown): boolean => hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION');
-
-/** Returns the random ID by which the leader recognizes the retries of a request. */
-export const nextRequestId = ({ world }: Cluster): number => 1 + Math.floor(world.random.next() * 2 ** 52);
-
-/** The `retryAgeMs` of a request that cannot have taken effect yet. */
-export const noRetryAge = -1;
-/** The leader returns these errors before it applies a request. */
-const rejections = ['CONCURRENT_TRANSACTIONS', 'OPERATION_NOT_ATTEMPTED', 'THROTTLING_QUOTA_EXCEEDED'] as const;
-
-/** Bounds the client's memory. Without a confirmed request, the leader judges a retry by its age alone. */
-const maxConfirmedRequests = 1024;
-
-/**
- * The ID of the latest request that has succeeded, by API and queue. An entry outlives its request, because the next
- * one may start only afterward.
- */
-export type ConfirmedRequests = Map<string, number>;
-
-interface SentAttemptsHost {
-  readonly cluster: Cluster;
-  readonly confirmed: ConfirmedRequests;
-}
-
-/** Tracks the attempts of one request that may have taken effect. Those that were never sent have not. */
-export class SentAttempts {
-  readonly #cluster: Cluster;
-  readonly #key: string;
-  readonly #confirmed: ConfirmedRequests;
-  #count = 0;
-  #firstAt: Millis = 0;
-  #confirmedBeforeFirst = 0;
-
-  constructor({ cluster, confirmed }: SentAttemptsHost, api: Api, queue: string) {
-    this.#cluster = cluster;
-    this.#key = `${api.name} ${queue}`;
-    this.#confirmed = confirmed;
-  }
-
-  /** Call it when an attempt is written to a connection. Returns the fields that describe a retry. */
-  onSend(): { retryAgeMs: Millis; confirmedRequestId: number } {
-    const now = this.#cluster.world.clock.monotonic();
-    if (this.#count++ > 0)
-      return { retryAgeMs: Math.ceil(now - this.#firstAt), confirmedRequestId: this.#confirmedBeforeFirst };
-    this.#firstAt = now;
-    this.#confirmedBeforeFirst = this.#confirmed.get(this.#key) ?? 0;
-    return { retryAgeMs: noRetryAge, confirmedRequestId: 0 };
-  }
-
-  onSuccess(requestId: number): void {
-    if (this.#confirmed.size >= maxConfirmedRequests && !this.#confirmed.has(this.#key)) this.#confirmed.clear();
-    this.#confirmed.set(this.#key, requestId);
-  }
-
-  onFailure(failure: unknown): void {
-    if (this.#count === 1 && rejections.some((code) => hasCode(failure, code))) this.#count = 0;
-  }
-}
 
 export class QueueLeader {
   readonly #admin: Admin;

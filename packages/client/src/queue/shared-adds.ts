@@ -6,25 +6,15 @@
  */
 import { Chunks, getOrCreate, must, onAbort, type Deadlines } from '@tidelog/base';
 import { AddJobs, buildBatch, maxSizeOfRecord, type RecordInput, type ResponseOf } from '@tidelog/protocol';
-import type { Cluster } from '../cluster/cluster.ts';
 import type { RetryDeadline } from '../cluster/retry-deadline.ts';
 import { brokerError, hasCode } from '../kafka-error.ts';
 import { copyOf, requestsOf } from './job-records.ts';
-import {
-  nextRequestId,
-  noRetryAge,
-  SentAttempts,
-  type ConfirmedRequests,
-  type QueueLeader,
-  type Send,
-} from './queue-leader.ts';
-import type { MonitoredRequest, RequestMonitor } from './request-monitor.ts';
+import { QueueChange, type QueueChangeHost } from './queue-change.ts';
+import type { QueueLeader, Send } from './queue-leader.ts';
+import type { MonitoredRequest } from './request-monitor.ts';
 import type { WindowedRequest } from './request-window.ts';
 
-interface SharedAddsHost {
-  readonly cluster: Cluster;
-  readonly confirmed: ConfirmedRequests;
-  readonly monitor: RequestMonitor;
+interface SharedAddsHost extends QueueChangeHost {
   send<T>(request: WindowedRequest & MonitoredRequest, send: Send<T>): Promise<T>;
 }
 
@@ -127,37 +117,25 @@ class SharedRequest {
     }
   }
 
-  async #request(
-    shared: RetryDeadline,
-    reportFailure: (failure: unknown) => void,
-  ): Promise<ResponseOf<typeof AddJobs>> {
-    const { cluster } = this.#host;
-    const { onProgress } = this.#host.monitor;
+  #request(shared: RetryDeadline, reportFailure: (failure: unknown) => void): Promise<ResponseOf<typeof AddJobs>> {
     const calls = this.#calls;
     const records = Chunks.of(buildBatch({ records: calls.map(({ record }) => record) }));
-    const request = { queue: this.#leader.name, requestId: nextRequestId(cluster), records, isShared: true };
     const hasCustomIds = calls.some(({ hasCustomId }) => hasCustomId);
-    const attempts = new SentAttempts(this.#host, AddJobs, request.queue);
-    const build = () => {
-      const retry = attempts.onSend();
+    const build = ({ isRetry }: { readonly isRetry: boolean }) => {
       const withdrawn = calls.flatMap((call, index) => (this.#waiting.has(call) ? [] : index));
-      return { ...request, ...retry, isRetry: retry.retryAgeMs !== noRetryAge && hasCustomIds, withdrawn };
+      return { records, isShared: true, isRetry: isRetry && hasCustomIds, withdrawn };
     };
     const onRetry = (failure: unknown): void => {
       for (const { deadline } of this.#waiting.keys()) deadline.recordFailure(failure);
-      attempts.onFailure(failure);
       reportFailure(failure);
     };
-    const response = await this.#leader.send(AddJobs, build, {
+    return new QueueChange(this.#host, this.#leader, AddJobs).send(build, {
       deadline: shared,
       purpose: 'queue add',
       create: true,
       onRetry,
-      onUploadProgress: onProgress,
+      onUploadProgress: this.#host.monitor.onProgress,
     });
-    attempts.onSuccess(request.requestId);
-    onProgress();
-    return response;
   }
 
   /** Throws if all jobs have failed, so that the health check counts the request as a failure. */
