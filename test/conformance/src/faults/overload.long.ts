@@ -40,8 +40,9 @@ const requireCgroups = requireThat(canUseCgroups, 'limits need root on Linux, an
 const slowDisks: Overload = {
   name: 'disk',
   limit: ({ cgroup, volume }) => cgroup.limitWrites(volume.path, { iops: 100, bytesPerSecond: 10e6 }),
+  // A client waits for the disks, so the sends in flight must be seconds of their work.
   clients: 4,
-  recordsPerSend: 300,
+  recordsPerSend: 1200,
   recordBytes: 4000,
 };
 const slowCpus: Overload = {
