@@ -453,3 +453,12 @@ test('a table needs keyBy for registry keys, finds the rows of every schema ID a
   expect([1n, 2n, 3n].map((id) => table.get({ id }))).toEqual(['old', 'new', undefined]);
   expect(await registry.listVersions('customers-key')).toEqual([1, 2]);
 });
+
+test("the test kit writes and reads a topic with the registry's serdes", async () => {
+  const schema = { type: 'record', name: 'Refund', fields: [{ name: 'cents', type: 'int' }] } as const;
+  const refunds = topic('kit-refunds', { key: string, value: registry.avro(schema) });
+  await cluster.produce(refunds, [{ key: 'r-1', value: { cents: 250 } }]);
+  const found = await cluster.waitForRecords(refunds, { where: ({ value }) => value.cents === 250 });
+  expect(found).toMatchObject([{ key: 'r-1', value: { cents: 250 } }]);
+  expect(await registry.listVersions('kit-refunds-value')).toEqual([1]);
+});

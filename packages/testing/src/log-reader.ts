@@ -2,11 +2,11 @@
  * Reads committed records directly from the partition leaders' logs. It sends no requests, so interceptions, quotas and
  * ACLs do not affect it.
  */
-import { parseExactJson } from '@tidelog/base';
+import { errorMessage, parseExactJson } from '@tidelog/base';
 import type { Replica, TieredOutcome } from '@tidelog/broker';
 import { batchesOf, recordsOf, VisibleBatches, type Record } from '@tidelog/protocol';
 import type { ClusterRuntime } from './cluster-runtime.ts';
-import type { RecordFormat, TestRecord } from './records.ts';
+import type { RecordFormat, TestRecord, TypedRecord, TypedTopic } from './records.ts';
 
 const readBytes = 4 * 1024 * 1024;
 /**
@@ -83,4 +83,21 @@ export function decodeRecord<Format extends RecordFormat>(
     );
   }
   return { partition, offset, timestamp, key: decode(record.key), value, headers } as TestRecord<Format>;
+}
+
+export async function deserializeRecord<Key, Value>(
+  record: Record,
+  partition: number,
+  topic: TypedTopic<Key, Value, never, never>,
+): Promise<TypedRecord<Key, Value>> {
+  // A serde may return the bytes that it receives, which must not be the log's own memory.
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
+  try {
+    const key = await topic.key.deserialize(copy(record.key), { topic: topic.name, part: 'key' });
+    const value = await topic.value.deserialize(copy(record.value), { topic: topic.name, part: 'value' });
+    return { ...decodeRecord(record, partition, 'string'), key, value };
+  } catch (cause) {
+    const where = `offset ${record.offset} of ${topic.name}-${partition}`;
+    throw new Error(`cannot deserialize the record at ${where}: ${errorMessage(cause)}`, { cause });
+  }
 }

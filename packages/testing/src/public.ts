@@ -4,12 +4,17 @@ export type { InterceptedRequest, Interception, InterceptOptions } from './inter
 export type { LogLine } from './log-line.ts';
 export type {
   NewRecord,
+  NewTypedRecord,
   ReadOptions,
   RecordFormat,
   TestRecord,
   TopicOptions,
+  TopicSerde,
+  TypedRecord,
+  TypedTopic,
   WaitForGroupOptions,
   WaitForRecordsOptions,
+  WaitForTypedRecordsOptions,
   WaitOptions,
 } from './records.ts';
 export type { Duration, TestClock } from './test-clock.ts';

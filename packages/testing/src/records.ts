@@ -20,6 +20,29 @@ export interface NewRecord {
   readonly timestamp?: number;
 }
 
+/** The serializer and deserializer of a typed topic's keys or values. Any `Serde` of `@tidelog/client` is one. */
+export interface TopicSerde<T, Input = T> {
+  /** Converts a key or value to bytes. */
+  serialize(value: Input, context: { topic: string; part: 'key' | 'value' }): Buffer | null | Promise<Buffer | null>;
+  /** Converts bytes to a key or value. */
+  deserialize(bytes: Buffer | null, context: { topic: string; part: 'key' | 'value' }): T | Promise<T>;
+}
+
+/** A topic name with its serdes, as `topic()` of `@tidelog/client` returns it. */
+export interface TypedTopic<Key, Value, KeyInput = Key, ValueInput = Value> {
+  /** The topic name. */
+  readonly name: string;
+  /** The serde for keys. */
+  readonly key: TopicSerde<Key, KeyInput>;
+  /** The serde for values. */
+  readonly value: TopicSerde<Value, ValueInput>;
+}
+
+/** A record to write to a typed topic. The key may be omitted if its serde accepts `null`. */
+export type NewTypedRecord<Key, Value> = Omit<NewRecord, 'key' | 'value'> & {
+  readonly value: Value;
+} & (null extends Key ? { readonly key?: Key } : { readonly key: Key });
+
 /** A topic to create. */
 export interface TopicOptions {
   /**
@@ -57,6 +80,14 @@ export interface TestRecord<Format extends RecordFormat = 'string'> {
   readonly headers: Readonly<Record<string, (Format extends 'buffer' ? Buffer : string) | null>>;
 }
 
+/** A committed record of a typed topic. */
+export interface TypedRecord<Key, Value> extends Omit<TestRecord, 'key' | 'value'> {
+  /** The deserialized key. */
+  readonly key: Key;
+  /** The deserialized value. */
+  readonly value: Value;
+}
+
 /** Options for reading records. */
 export interface ReadOptions<Format extends RecordFormat = 'string'> {
   /**
@@ -86,6 +117,12 @@ export interface WaitForRecordsOptions<Format extends RecordFormat = 'string'>
   readonly count?: number;
   /** Counts and returns only the records for which this function returns true. */
   readonly where?: (record: TestRecord<Format>) => boolean;
+}
+
+/** Options for `cluster.waitForRecords` with a typed topic. */
+export interface WaitForTypedRecordsOptions<Key, Value> extends Omit<WaitForRecordsOptions, 'format' | 'where'> {
+  /** Counts and returns only the records for which this function returns true. */
+  readonly where?: (record: TypedRecord<Key, Value>) => boolean;
 }
 
 /** Options for `cluster.waitForGroup`. */
