@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { context, propagation } from '@opentelemetry/api';
 import type { Producer } from '@tidelog/client';
-import type { Pool } from 'pg';
+import type { Pool, PoolClient } from 'pg';
 import type { Order } from './order.ts';
 import { orders } from './topics.ts';
 
@@ -25,18 +25,25 @@ export async function publishOutbox(pool: Pool, producer: Producer, signal: Abor
   const database = await pool.connect();
   try {
     await database.query('BEGIN');
-    const { rows } = await database.query<OutboxRow>(
-      'SELECT * FROM outbox ORDER BY id LIMIT 500 FOR UPDATE SKIP LOCKED',
-    );
-    const records = rows.map(({ value, headers }) => ({ key: value.id, value, headers }));
-    await producer.send(orders, records, { signal });
-    await database.query('DELETE FROM outbox WHERE id = ANY($1)', [rows.map(({ id }) => id)]);
+    if (await lockOutbox(database)) {
+      const { rows } = await database.query<OutboxRow>('SELECT * FROM outbox ORDER BY id LIMIT 500');
+      const records = rows.map(({ value, headers }) => ({ key: value.id, value, headers }));
+      await producer.send(orders, records, { signal });
+      await database.query('DELETE FROM outbox WHERE id = ANY($1)', [rows.map(({ id }) => id)]);
+    }
     await database.query('COMMIT');
     database.release();
   } catch (error) {
     database.release(true); // closes the connection, which rolls the transaction back
     throw error;
   }
+}
+
+async function lockOutbox(database: PoolClient): Promise<boolean> {
+  // PostgreSQL frees the lock of a frozen or unreachable instance after this time. A send times out sooner.
+  await database.query("SET LOCAL idle_in_transaction_session_timeout = '3min'");
+  const { rowCount } = await database.query("SELECT WHERE pg_try_advisory_xact_lock('outbox'::regclass::bigint)");
+  return rowCount === 1;
 }
 
 export async function outboxProblems(pool: Pool): Promise<string[]> {

@@ -9,7 +9,7 @@ import { Client } from 'pg';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { replayDeadLetters } from './billing.ts';
 import { startService } from './service.ts';
-import { createTopics, deadLetter, replays } from './topics.ts';
+import { createTopics, deadLetter, orders, replays } from './topics.ts';
 
 const patiently = { timeout: 100_000 };
 let cluster: TestCluster;
@@ -68,6 +68,30 @@ test('exits on SIGTERM, and bills no order twice if its successor receives them 
   await using _ = await startService(cluster.bootstrap, 0);
   await cluster.waitForGroup('billing');
   expect(await invoices()).toEqual(['o-1', 'o-2']);
+});
+
+test('of two instances, only one publishes at a time, and the other takes over when it stops', async () => {
+  await using stack = new AsyncDisposableStack();
+  const first = stack.use(await startService(cluster.bootstrap, 0));
+  cluster.intercept({ api: 'Produce', topic: orders.name, dropResponse: true, times: 1 });
+  await order(first.url, 'o-1');
+  await cluster.waitForRecords(orders);
+
+  // The first relay still waits for its acknowledgment. Let the second one complete some rounds.
+  await using second = await startService(cluster.bootstrap, 0);
+  await order(second.url, 'o-2');
+  const laterRounds = `SELECT FROM pg_stat_activity
+    WHERE query = 'COMMIT' AND query_start > (SELECT max(created_at) FROM outbox) + interval '0.5 s'`;
+  await expect.poll(async () => (await database.query(laterRounds)).rowCount, patiently).toBeGreaterThan(0);
+  expect(await cluster.records(orders)).toHaveLength(1);
+
+  cluster.kill(1);
+  await cluster.restart(1);
+  await expect.poll(async () => (await database.query('SELECT FROM outbox')).rowCount, patiently).toBe(0);
+  await stack.disposeAsync();
+  await order(second.url, 'o-3');
+  const published = await cluster.waitForRecords(orders, { count: 3 });
+  expect(published.map(({ value }) => value.id).toSorted()).toEqual(['o-1', 'o-2', 'o-3']);
 });
 
 test('replays a dead letter only to the group that failed', async () => {

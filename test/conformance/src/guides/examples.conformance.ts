@@ -44,7 +44,7 @@ test('job-queue', async () => {
 });
 
 test('order-service', requireTools('postgres'), async () => {
-  expect(await runExample('order-service', { NO_COLOR: '1' })).toContain('6 passed (6)');
+  expect(await runExample('order-service', { NO_COLOR: '1' })).toContain('7 passed (7)');
 });
 
 test('the service guide quotes the code of order-service', () => {
