@@ -438,12 +438,12 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'consumer-offsets': {
     folder: 'packages/client/src',
     sources: [
-      'consumer/core/{commit-state,fetch-session,fetch-state,lazy-subset,progress}.ts',
+      'consumer/core/{commit-state,fetch-session,fetch-state,finished-ranges,lazy-subset,progress}.ts',
       'cluster/core/cluster-image.ts',
       'queue/core/{await-session,due-time,retry-policy}.ts',
       'table/core',
     ],
-    tests: ['consumer/core/{commit,fetch,lazy,progress}*', '{cluster,queue,table}/core'],
+    tests: ['consumer/core/{commit,fetch,finished,lazy,progress}*', '{cluster,queue,table}/core'],
   },
   'consumer-buffers': {
     folder: 'packages/client/src/consumer',
@@ -537,7 +537,7 @@ export const safetyGroups: Readonly<Record<string, SafetyGroup>> = {
   'consumer-handlers': {
     folder: 'packages/client/src/consumer',
     sources: [
-      'handlers/{batch-collector,batch-run,dead-letters,failure-policy,handler-run,run-loop}.ts',
+      'handlers/{batch-collector,batch-run,dead-letters,failure-policy,handler-run,key-lanes,read-ahead,run-loop}.ts',
       'consumer.ts',
       'record-decoder.ts',
       '../serde/invalid-record.ts',

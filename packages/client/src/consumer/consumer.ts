@@ -127,7 +127,8 @@ export class Consumer<M extends Message<unknown, unknown> = Message> implements 
 
   /**
    * Calls the handler for each message, in order within each partition unless `orderBy` says otherwise. A message
-   * counts as processed when its handler returns or its promise resolves.
+   * counts as processed when its handler returns or its promise resolves. A message that waits for a retry delays only
+   * the later ones of its partition or key.
    *
    * Resolves when the consumer is closed, the signal aborts or `stopAtEnd` is reached, after running handlers have
    * finished.

@@ -8,14 +8,9 @@ export class HeldRecords {
   readonly #maxBytes: number;
   readonly #references = new Map<ArrayBufferLike | Buffer, number>();
   #bytes = 0;
-  #count = 0;
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes;
-  }
-
-  get count(): number {
-    return this.#count;
   }
 
   /** True if no more records should be taken. One fetch response may exceed the limit. */
@@ -29,13 +24,11 @@ export class HeldRecords {
     const references = this.#references.get(memory) ?? 0;
     if (references === 0) this.#bytes += memory.byteLength;
     this.#references.set(memory, references + 1);
-    this.#count++;
   }
 
   remove(lease: RecordLease): void {
     const memory = allocationOf(lease);
     const references = (this.#references.get(memory) ?? 0) - 1;
-    this.#count--;
     if (references > 0) return void this.#references.set(memory, references);
     this.#references.delete(memory);
     this.#bytes -= memory.byteLength;

@@ -81,6 +81,10 @@ export class ReceivedBatch<M extends AnyMessage> implements MessageBatch<M> {
     this.#call = call;
   }
 
+  get attempt(): number {
+    return this.#call.attempt;
+  }
+
   get signal(): AbortSignal {
     return this.#call.signal;
   }

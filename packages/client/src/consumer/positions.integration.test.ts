@@ -27,6 +27,8 @@ function positionsIn(
     isReadCommitted: true,
     stopAtEnd: false,
     member: () => ({ memberId: '', epoch: -1 }),
+    isTransacting: () => false,
+    isReadingAhead: () => false,
     onFound,
     onFailure: onFailure ?? (() => undefined),
   });
@@ -131,6 +133,8 @@ test('reloadPosition returns to the committed offset even if a seek replaced an 
     isReadCommitted: true,
     stopAtEnd: false,
     member: () => ({ memberId: '', epoch: -1 }),
+    isTransacting: () => false,
+    isReadingAhead: () => false,
     onFound: () => found.resolve(),
     onFailure: (error) => found.reject(error),
   });
@@ -202,6 +206,8 @@ test.each(['known', 'unknown'])('fails instead of retrying when a %s topic is no
     isReadCommitted: true,
     stopAtEnd: false,
     member: () => ({ memberId: '', epoch: -1 }),
+    isTransacting: () => false,
+    isReadingAhead: () => false,
     onFound: () => tried.resolve('no failure'),
     onFailure: tried.resolve,
   });

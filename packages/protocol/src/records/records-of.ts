@@ -89,6 +89,20 @@ export function recordsPayload(batch: Chunks, header: BatchHeader, maxBytes: num
   return codec === 'none' || header.recordCount === 0 ? payload : decompress(codec, payload, maxBytes);
 }
 
+type RecordLayout = Pick<
+  RecordCursor,
+  | 'offset'
+  | 'timestamp'
+  | 'bytes'
+  | 'keyAt'
+  | 'keyLength'
+  | 'valueAt'
+  | 'valueLength'
+  | 'headersAt'
+  | 'headerCount'
+  | 'end'
+>;
+
 /**
  * A copy of a cursor's current record. To avoid creating Buffers, callers can read the key and value directly from
  * `memory`.
@@ -106,7 +120,7 @@ export class BatchRecord implements Record {
   readonly #headersAt: number;
   readonly #end: number;
 
-  constructor(cursor: RecordCursor) {
+  constructor(cursor: RecordLayout) {
     this.offset = cursor.offset;
     this.timestamp = cursor.timestamp;
     this.memory = cursor.bytes;
@@ -141,6 +155,28 @@ export class BatchRecord implements Record {
     const headers: RecordHeader[] = [];
     for (let index = 0; index < count; index++) headers.push(reader.read(index));
     return headers;
+  }
+
+  /** Returns the record with memory of its own, so that it no longer retains its whole batch. */
+  copy(): BatchRecord {
+    const { offset, timestamp, keyAt, keyLength, valueLength, headerCount, size } = this;
+    // A slice of Node's buffer pool would keep its whole slab in memory.
+    const bytes = Buffer.allocUnsafeSlow(size);
+    this.memory.copy(bytes, 0, keyAt, this.#end);
+    const valueAt = this.valueAt - keyAt;
+    const headersAt = this.#headersAt - keyAt;
+    return new BatchRecord({
+      offset,
+      timestamp,
+      bytes,
+      keyAt: 0,
+      keyLength,
+      valueAt,
+      valueLength,
+      headersAt,
+      headerCount,
+      end: size,
+    });
   }
 }
 

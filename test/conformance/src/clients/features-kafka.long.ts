@@ -39,6 +39,25 @@ describe('on Apache Kafka', requireTools('kafka'), () => {
     expect(Object.fromEntries(table)).toEqual({ home: 2, cart: 1 });
   });
 
+  test('a consumer that orders by key repeats no finished record after a clean close', async () => {
+    await using kafka = new Kafka(bootstrap);
+    await kafka.admin.createTopics({ payments: { partitions: 1 } });
+    // The stuck records fill the commit's metadata.
+    const records = Array.from({ length: 30_000 }, (_, i) => ({ key: i % 2 === 0 ? 'stuck' : `${i % 99}`, value: '' }));
+    await kafka.producer().send('payments', records);
+    const offsets: number[] = [];
+    const first = kafka.consumer({ group: 'payer', topics: ['payments'] });
+    const running = first.run(
+      ({ key, offset }) => (String(key) === 'stuck' ? Promise.reject(new Error('declined')) : offsets.push(offset)),
+      { orderBy: 'key', attempts: Infinity },
+    );
+    await expect.poll(() => first.health().problems.join(), { timeout: 60_000 }).toContain('read-ahead limit');
+    await Promise.all([first.close(), running]);
+    const second = kafka.consumer({ group: 'payer', topics: ['payments'], stopAtEnd: true });
+    await second.run(({ offset }) => offsets.push(offset), { orderBy: 'key' });
+    expect([offsets.length, new Set(offsets).size]).toEqual([30_000, 30_000]);
+  });
+
   test('a share consumer receives a released record again', async () => {
     await using kafka = new Kafka(bootstrap);
     await kafka.admin.createTopics({ images: { partitions: 1 } });

@@ -17,18 +17,49 @@ export interface Delivery {
   readonly end: () => void;
 }
 
+/** A commit, as the coordinator stores it. */
+export interface Commit {
+  readonly offset: number;
+  /** The later offsets that its metadata marks as finished. */
+  readonly finished: ReadonlySet<number>;
+}
+
+const noCommit: Commit = { offset: 0, finished: new Set() };
+
 /** The state that a seek replaces. */
 class Position {
   /** The processed offsets after `firstUnprocessed`. */
   readonly processed = new Set<number>();
+  /** The offsets that an earlier read or assignment has processed. The consumer passes them only after a fetch. */
+  readonly inherited: Set<number>;
   readonly running = new Set<number>();
   /** The offsets that were delivered during the current read. */
   readonly delivered = new Set<number>();
   readonly latestByKey = new Map<string, number>();
   firstUnprocessed: number;
 
-  constructor(offset: number) {
+  constructor({ offset, finished }: Commit) {
     this.firstUnprocessed = offset;
+    this.inherited = new Set(finished);
+    for (const each of finished) this.markProcessed(each);
+  }
+
+  markProcessed(offset: number): void {
+    this.processed.add(offset);
+    while (this.processed.delete(this.firstUnprocessed)) this.firstUnprocessed++;
+  }
+
+  /** Returns the unprocessed offset that follows `count` others. */
+  unprocessedAt(count: number): number {
+    let offset = this.firstUnprocessed;
+    for (let left = count; left > 0; left--) offset = skipping(this.processed, offset + 1);
+    return offset;
+  }
+
+  /** Returns true if a consumer that resumes at the commit repeats none of the processed offsets. */
+  isCoveredBy({ offset, finished }: Commit): boolean {
+    if (skipping(finished, offset) < this.firstUnprocessed) return false;
+    return this.processed.values().every((each) => each < offset || finished.has(each));
   }
 
   isProcessed(offset: number): boolean {
@@ -39,14 +70,14 @@ class Position {
 export class AssignmentModel {
   readonly partition: ClientPartition;
   readonly #application: Application;
-  /** The offsets at which the coordinator's responses allow the consumer to start. */
-  readonly #startOffsets = new Set<number>();
+  /** The commits at which the coordinator's responses allow the consumer to start, by offset. */
+  readonly #starts = new Map<number, Commit>();
   /** Undefined until the consumer has revealed where it starts. */
   #position: Position | undefined;
-  #committed = 0;
+  #committed = noCommit;
   /** A fetched offset may be older than an acknowledged commit. A commit that was only sent may be rejected. */
   #hasAcknowledgedCommit = false;
-  #lastCommitSent: number | undefined;
+  #lastCommitSent = noCommit;
   #runningHandlers = 0;
 
   constructor(application: Application, partition: ClientPartition) {
@@ -57,39 +88,41 @@ export class AssignmentModel {
   /** True if the group has processed and committed the whole log. */
   get isAtEnd(): boolean {
     const { firstUnprocessed, history } = this.partition;
-    return this.#committed === firstUnprocessed && firstUnprocessed === history.endOffset;
+    return this.#committed.offset === firstUnprocessed && firstUnprocessed === history.endOffset;
   }
 
   describe(): string {
     const { name, endOffset } = this.partition.history;
-    return `${name} (at ${this.#position?.firstUnprocessed} of ${endOffset}, committed ${this.#committed})`;
+    return `${name} (at ${this.#position?.firstUnprocessed} of ${endOffset}, committed ${this.#committed.offset})`;
   }
 
-  onOffsetFetched(committedOffset: number): void {
-    const offset = Math.max(0, committedOffset);
-    this.#startOffsets.add(offset);
-    if (!this.#hasAcknowledgedCommit) this.#committed = offset;
+  onOffsetFetched(fetched: Commit): void {
+    const commit = fetched.offset < 0 ? noCommit : fetched;
+    this.#starts.set(commit.offset, commit);
+    if (!this.#hasAcknowledgedCommit) this.#committed = commit;
   }
 
-  onCommitSent(offset: number): void {
-    this.#lastCommitSent = offset;
+  onCommitSent(commit: Commit): void {
+    this.#lastCommitSent = commit;
   }
 
-  onCommitted(offset: number): void {
+  onCommitted(commit: Commit): void {
     this.#hasAcknowledgedCommit = true;
-    this.#committed = offset;
+    this.#committed = commit;
   }
 
   onSeek(offset: number): void {
-    this.#position = new Position(offset);
+    this.#position = new Position({ ...noCommit, offset });
   }
 
-  /** The next loop or run starts again at the first unprocessed message. */
+  /** The next loop or run starts again at the first unprocessed message, and skips the processed ones after it. */
   onReadEnded(): void {
     this.checkIdle();
-    this.#position?.processed.clear();
-    this.#position?.delivered.clear();
-    this.#position?.latestByKey.clear();
+    const position = this.#position;
+    if (position === undefined) return;
+    for (const offset of position.processed) position.inherited.add(offset);
+    position.delivered.clear();
+    position.latestByKey.clear();
   }
 
   wasDelivered(offset: number): boolean {
@@ -100,7 +133,7 @@ export class AssignmentModel {
   onDelivered(message: Message, ordering: Ordering, indexInBatch: number): Delivery {
     const { offset, key } = message;
     const position = this.#position ?? this.#startAt(offset);
-    const expected = position.firstUnprocessed + indexInBatch;
+    const expected = position.unprocessedAt(indexInBatch);
     if (position.isProcessed(offset) || position.running.has(offset)) {
       this.#fail('message repeated', `offset ${offset} was delivered again`);
     }
@@ -116,8 +149,7 @@ export class AssignmentModel {
       offset,
       markProcessed: () => {
         this.partition.onProcessed(offset);
-        position.processed.add(offset);
-        while (position.processed.delete(position.firstUnprocessed)) position.firstUnprocessed++;
+        position.markProcessed(offset);
       },
       end: () => {
         position.running.delete(offset);
@@ -128,8 +160,8 @@ export class AssignmentModel {
 
   /** Checks the offset that the consumer would commit now. */
   checkNextCommit(offset: number): void {
-    const { firstUnprocessed } = this.#position ?? this.#startAt(offset);
-    if (offset === firstUnprocessed) return;
+    const { firstUnprocessed, inherited } = this.#position ?? this.#startAt(offset);
+    if (offset === firstUnprocessed || skipping(inherited, offset) === firstUnprocessed) return;
     const invariant =
       offset > firstUnprocessed ? 'offset committed before processing' : 'processed offset not committed';
     this.#fail(invariant, `the next commit is ${offset}, but the first unprocessed offset is ${firstUnprocessed}`);
@@ -140,16 +172,19 @@ export class AssignmentModel {
     const position = this.#position;
     const offset = position?.firstUnprocessed ?? 0;
     return () => {
-      if (position !== this.#position || this.#committed >= offset) return;
-      this.#fail('processed offset not committed', `commit() left the offset at ${this.#committed}, not ${offset}`);
+      const committed = skipping(this.#committed.finished, this.#committed.offset);
+      if (position !== this.#position || committed >= offset) return;
+      this.#fail('processed offset not committed', `commit() left the offset at ${committed}, not ${offset}`);
     };
   }
 
-  /** Checks that the consumer has at least tried to commit what it processed. */
+  /** Checks that the consumer has at least tried to commit all that it processed, so that nothing is repeated. */
   checkFinalCommit(): void {
-    const offset = this.#position?.firstUnprocessed ?? 0;
-    if (offset <= this.#committed || offset === this.#lastCommitSent) return;
-    this.#fail('processed offset not committed', `the consumer closed without committing offset ${offset}`);
+    const position = this.#position;
+    if (position === undefined || position.isCoveredBy(this.#committed) || position.isCoveredBy(this.#lastCommitSent))
+      return;
+    const processed = `offset ${position.firstUnprocessed} and then [${[...position.processed].join(', ')}]`;
+    this.#fail('processed offset not committed', `the consumer closed without committing ${processed}`);
   }
 
   checkIdle(): void {
@@ -157,10 +192,13 @@ export class AssignmentModel {
   }
 
   #startAt(offset: number): Position {
-    if (!this.#startOffsets.has(offset)) {
-      this.#fail('wrong start offset', `started at ${offset}, but fetched [${[...this.#startOffsets].join(', ')}]`);
+    const start = [...this.#starts.values()].findLast((commit) => {
+      return offset >= commit.offset && offset <= skipping(commit.finished, commit.offset);
+    });
+    if (start === undefined) {
+      this.#fail('wrong start offset', `started at ${offset}, but fetched [${[...this.#starts.keys()].join(', ')}]`);
     }
-    this.#position = new Position(offset);
+    this.#position = new Position(start);
     return this.#position;
   }
 
@@ -175,4 +213,11 @@ export class AssignmentModel {
   #fail(invariant: string, detail: string): never {
     return this.#application.fail(invariant, `${this.partition.history.name}: ${detail}`);
   }
+}
+
+/** Returns the first offset from `from` that is not in the set. */
+function skipping(offsets: ReadonlySet<number>, from: number): number {
+  let offset = from;
+  while (offsets.has(offset)) offset++;
+  return offset;
 }

@@ -1,11 +1,12 @@
 /** A group member with random options. Its deliveries and commits are checked against an `AssignmentModel`. */
 import { cooperativeSticky, KafkaError, range, type Assignment, type Consumer, type Message } from '@tidelog/client';
+import { decodeFinishedRanges } from '@tidelog/client/testing';
 import { must, type Millis } from '@tidelog/base';
 import { ErrorCode, OffsetCommit, OffsetFetch } from '@tidelog/protocol';
 import { heartbeatMs, rebalanceTimeoutMs, sessionTimeoutMs } from '../groups/group-settings.ts';
 import { oneOf } from '../random-choice.ts';
 import type { Application } from '../workload/application.ts';
-import { AssignmentModel, type Delivery, type Ordering } from './assignment-model.ts';
+import { AssignmentModel, type Commit, type Delivery, type Ordering } from './assignment-model.ts';
 import { partitionCounts, type ClientPartition, type ClientTopics } from './client-topics.ts';
 
 export type RebalanceProtocol = 'consumer' | 'cooperative' | 'eager';
@@ -168,26 +169,49 @@ export class CheckedConsumer {
   #watchOffsets(): void {
     this.application.intercept(OffsetFetch, async ({ send }) => {
       const response = await send();
-      for (const [partition, { errorCode, committedOffset }] of this.#entriesOf(response.groups[0]?.topics ?? [])) {
-        if (errorCode === ErrorCode.NONE) this.#models.get(partition)?.onOffsetFetched(committedOffset);
+      for (const [partition, entry] of this.#entriesOf(response.groups[0]?.topics ?? [])) {
+        if (entry.errorCode !== ErrorCode.NONE) continue;
+        this.#models.get(partition)?.onOffsetFetched(this.#commitOf(partition, entry, entry.metadata));
       }
       return response;
     });
     this.application.intercept(OffsetCommit, async ({ request, send }) => {
-      const offsets = this.#entriesOf(request.topics);
-      for (const [partition, { committedOffset }] of offsets) {
-        this.#models.get(partition)?.onCommitSent(committedOffset);
-        if (committedOffset <= partition.firstUnprocessed) continue;
-        const detail = `committed ${committedOffset}, but no member has processed ${partition.firstUnprocessed}`;
-        this.application.fail('offset committed before processing', `${partition.history.name}: ${detail}`);
+      const commits = new Map<ClientPartition, Commit>();
+      for (const [partition, entry] of this.#entriesOf(request.topics)) {
+        const commit = this.#commitOf(partition, entry, entry.committedMetadata);
+        commits.set(partition, commit);
+        this.#models.get(partition)?.onCommitSent(commit);
+        this.#checkProcessed(partition, commit);
       }
       const response = await send();
       for (const [partition, { errorCode }] of this.#entriesOf(response.topics)) {
-        const { committedOffset } = must(offsets.get(partition));
-        if (errorCode === ErrorCode.NONE) this.#models.get(partition)?.onCommitted(committedOffset);
+        if (errorCode === ErrorCode.NONE) this.#models.get(partition)?.onCommitted(must(commits.get(partition)));
       }
       return response;
     });
+  }
+
+  #commitOf(
+    { history }: ClientPartition,
+    entry: { readonly committedOffset: number; readonly committedLeaderEpoch?: number | undefined },
+    metadata: string | null | undefined,
+  ): Commit {
+    const { committedOffset: offset, committedLeaderEpoch: leaderEpoch = -1 } = entry;
+    const topicId = this.application.kafka.cluster.metadata.image.topics.get(history.topic)?.topicId;
+    const unfinished = decodeFinishedRanges({ topicId, offset, leaderEpoch }, metadata ?? '');
+    const covered = Array.from({ length: (unfinished.at(-1) ?? offset) - offset }, (_, index) => offset + index);
+    const finished = new Set(covered);
+    for (const each of unfinished) finished.delete(each);
+    return { offset, finished };
+  }
+
+  #checkProcessed(partition: ClientPartition, { offset, finished }: Commit): void {
+    const { firstUnprocessed, history } = partition;
+    const skipped =
+      offset > firstUnprocessed ? firstUnprocessed : finished.values().find((one) => !partition.isProcessed(one));
+    if (skipped === undefined) return;
+    const detail = `the commit of ${offset} covers ${skipped}, which no member has processed`;
+    this.application.fail('offset committed before processing', `${history.name}: ${detail}`);
   }
 
   /** Indexes the partition entries of a request or response. */

@@ -1,5 +1,5 @@
 /** Bugs that are injected on purpose (mutations) into the client's producer and consumer. */
-import { Batch, FetchSession, PartitionBuffer, PartitionQueue } from '@tidelog/client/testing';
+import { Batch, decodeFinishedRanges, FetchSession, PartitionBuffer, PartitionQueue } from '@tidelog/client/testing';
 import type { ClusterSettings } from '../cluster/settings.ts';
 import { redefine, together, wrap, type Mutation } from '../mutations/mutating.ts';
 
@@ -96,6 +96,22 @@ const fetchPositionCommitted = clientMutation({
     }),
 });
 
+const rangesKeptAfterSeek = clientMutation({
+  name: 'the consumer trusts its finished ranges after a seek',
+  breaks: ['offset skipped', 'offset committed before processing'],
+  apply: () =>
+    wrap(PartitionBuffer.prototype, 'seek', (original) => {
+      return function seek(this: PartitionBuffer, target, epoch, restored): void {
+        const { topicId, committable: offset = 0 } = this;
+        const commit = { topicId, offset, leaderEpoch: this.leaderEpochFor(offset) };
+        const stale = decodeFinishedRanges(commit, this.finishedRangesFor(offset));
+        if (stale.length === 0) return original.call(this, target, epoch, restored);
+        const repeated = Array.from({ length: offset - target }, (_, index) => target + index);
+        original.call(this, target, commit.leaderEpoch, [...repeated, ...stale]);
+      };
+    }),
+});
+
 export const clientMutations: readonly Mutation[] = [
   windowExceeded,
   epochBumpedEarly,
@@ -103,4 +119,5 @@ export const clientMutations: readonly Mutation[] = [
   sentBatchSplit,
   staleFetchAccepted,
   fetchPositionCommitted,
+  rangesKeptAfterSeek,
 ];

@@ -70,6 +70,10 @@ export class ClientPartition {
     }
   }
 
+  isProcessed(offset: number): boolean {
+    return this.#processed.has(offset);
+  }
+
   onProcessed(offset: number): void {
     this.#processed.add(offset);
     while (this.#processed.has(this.#firstUnprocessed)) this.#firstUnprocessed++;

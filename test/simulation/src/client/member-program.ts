@@ -38,6 +38,7 @@ export class MemberProgram {
     const reads = [
       () => this.#runMessages('partition'),
       () => this.#runMessages('key'),
+      () => this.#runMessages('key'),
       () => this.#runMessages('none'),
       () => this.#runBatches(),
       () => this.#runBatches(),
@@ -89,6 +90,8 @@ export class MemberProgram {
     return {
       concurrency: this.#freeHandlers,
       attempts: oneOf(random, [1, 2]),
+      // During a long backoff, the other keys get far ahead.
+      backoff: { baseMs: oneOf(random, [100, 2000]) },
       onFailed: oneOf(random, [setAside, undefined]),
       signal: this.#read.signal,
     };

@@ -24,7 +24,8 @@ export class LinkedCluster {
   /** Starts the brokers, whose hosts are `n1`, `n2` and so on. */
   constructor(brokers: number, overrides: Record<string, string> = {}, layout: Partial<ClusterSettings> = {}) {
     const random = this.#random;
-    const replication = { brokers, replicationFactor: brokers, minInsyncReplicas: Math.min(brokers, 2) };
+    const { minInsyncReplicas = Math.min(brokers, 2) } = layout;
+    const replication = { brokers, replicationFactor: brokers, minInsyncReplicas };
     const picked = { ...pickSettings(random), ...withoutOptionalFeatures, flushBeforeAck: false, ...layout };
     const settings = { ...picked, ...replication, overrides };
     this.sim = new SimCluster({ random, settings, onLine: (line) => this.onLine?.(line) });

@@ -1,5 +1,6 @@
 /** The committed offset of one partition, and how explicit commits and seeks affect the next commit. */
 import { assert } from '@tidelog/base';
+import { isFinishedRanges } from './finished-ranges.ts';
 
 /** The prefix of the commit metadata that ties an offset to the changelog of a `transform` with state. */
 export const changelogPrefix = 'changelog:';
@@ -7,6 +8,7 @@ export const changelogPrefix = 'changelog:';
 export class CommitState {
   #offset = -1;
   #metadata: string | undefined;
+  #finishedRanges = '';
   /** The offset of the application's last explicit commit, or -1 if the position has moved since. */
   #requested = -1;
   #hasUncommittedSeek = false;
@@ -23,9 +25,14 @@ export class CommitState {
     return this.#offset;
   }
 
-  /** The metadata stored with the committed offset. */
+  /** The metadata that an application or a `transform` has stored with the committed offset. */
   get metadata(): string | undefined {
     return this.#metadata;
+  }
+
+  /** The finished ranges that are stored with the committed offset, valid or not, or an empty string. */
+  get finishedRanges(): string {
+    return this.#finishedRanges;
   }
 
   /** The metadata for a commit that has none of its own. Such a commit leaves the changelog unchanged. */
@@ -51,6 +58,11 @@ export class CommitState {
     return Math.max(processed, Math.min(this.#requested, this.#offset));
   }
 
+  /** Returns true if a commit of this offset must keep the stored metadata, and so has no place for finished ranges. */
+  keepsMetadataAt(offset: number): boolean {
+    return this.defaultMetadata !== undefined || (offset === this.#offset && (this.#metadata ?? '') !== '');
+  }
+
   /** Records that the application has asked to commit this offset. */
   onRequested(offset: number): void {
     assert(offset >= 0, 'an offset to commit must not be negative');
@@ -62,7 +74,8 @@ export class CommitState {
   onCommitted(offset: number, metadata = this.defaultMetadata): void {
     assert(offset >= 0, 'a committed offset must not be negative');
     this.#offset = offset;
-    this.#metadata = metadata;
+    this.#finishedRanges = isFinishedRanges(metadata) ? metadata : '';
+    this.#metadata = this.#finishedRanges === '' ? metadata : undefined;
     this.#onChanged();
   }
 
@@ -98,5 +111,6 @@ export class CommitState {
   onTopicRecreated(): void {
     this.#offset = -1;
     this.#metadata = undefined;
+    this.#finishedRanges = '';
   }
 }

@@ -31,6 +31,8 @@ export interface Committed {
   readonly metadata?: string | undefined;
   /** The buffer's source, if the offset is its position. A later seek replaces the source. */
   readonly source?: RecordSource;
+  /** True if the metadata is the partition's finished ranges, without which the commit is still correct. */
+  readonly hasRanges?: boolean;
 }
 
 /** The errors of a request, by partition name. */
@@ -70,14 +72,17 @@ export class Committer {
   #lastCall = 0;
   /** The processed offsets of all assigned partitions have been committed since the call with this number. */
   #lastCoveredCall = 0;
+  /** False once the coordinator has rejected finished ranges, because its limit is below Kafka's default. */
+  #storesRanges = true;
 
   constructor(options: CommitterOptions) {
     this.#options = options;
   }
 
   /**
-   * Commits the processed offsets that have changed, including offsets that a seek has moved backward. A consumer that
-   * has not joined its group also recommits unchanged offsets periodically. `only` selects the partitions.
+   * Commits the processed offsets and finished ranges that have changed, including offsets that a seek has moved
+   * backward. A consumer that has not joined its group also recommits unchanged offsets periodically. `only` selects
+   * the partitions.
    *
    * Resolves with the first partition error, if any. After an error, the partition's next owner reprocesses the
    * uncommitted messages.
@@ -85,7 +90,8 @@ export class Committer {
   commit(only?: readonly PartitionBuffer[]): Promise<KafkaError | undefined> {
     const { buffers } = this.#options;
     const candidates = only ?? this.#findCandidates();
-    const requested = this.#uncommitted(candidates);
+    // The ranges are encoded only for a request, because each handler may call this method.
+    const requested = this.#uncommitted(candidates, ({ commits }) => commits.finishedRanges);
     const former = this.#options.member();
     const call = ++this.#lastCall;
     this.#consecutive = new Set();
@@ -99,9 +105,8 @@ export class Committer {
         return !buffers.has(buffer) && buffer.nextCommit === undefined && offset !== buffer.commits.offset;
       });
       // An earlier commit in the queue may have changed the committed offsets of other partitions.
-      const changed = this.#uncommitted(only ?? new Set([...candidates, ...buffers.uncommitted]));
-      const [rejection] =
-        changed.length === 0 ? [] : (await this.#commit(changed, this.#memberFor(changed, former))).values();
+      const changed = this.#uncommitted(only ?? new Set([...candidates, ...buffers.uncommitted]), this.#rangesOf);
+      const [rejection] = changed.length === 0 ? [] : (await this.#commitProcessed(changed, former)).values();
       if (only === undefined && rejection === undefined) this.#lastCoveredCall = lastWaitingCall;
       if (rejection !== undefined || lost === undefined) return rejection;
       const text = `Cannot commit offset ${lost.offset} of ${lost.buffer.name}: the partition was lost`;
@@ -189,16 +194,28 @@ export class Committer {
     return buffers.all;
   }
 
-  #uncommitted(buffers: Iterable<PartitionBuffer>): Committed[] {
+  readonly #rangesOf = (buffer: PartitionBuffer, offset: number): string => {
+    return this.#storesRanges ? buffer.finishedRangesFor(offset) : '';
+  };
+
+  #uncommitted(
+    buffers: Iterable<PartitionBuffer>,
+    rangesOf: (buffer: PartitionBuffer, offset: number) => string,
+  ): Committed[] {
     const mayExpire = this.#mayExpire;
     const recommitUpTo = this.#options.cluster.world.clock.monotonic() - recommitIntervalMs;
     const found: Committed[] = [];
     for (const buffer of buffers) {
       const offset = buffer.nextCommit;
       if (offset === undefined || this.#options.keptCommits?.has(buffer.name) === true) continue;
-      if (offset !== buffer.commits.offset) found.push({ buffer, offset, source: buffer.source });
+      const { commits, source } = buffer;
+      const metadata = rangesOf(buffer, offset);
+      // The ranges name the epoch, so a later fetch must not change it.
+      const ranges = metadata === '' ? {} : { metadata, leaderEpoch: buffer.leaderEpochFor(offset), hasRanges: true };
+      if (offset !== commits.offset || metadata !== commits.finishedRanges)
+        found.push({ buffer, offset, source, ...ranges });
       else if (mayExpire && (this.#committedAt.get(buffer) ?? -Infinity) <= recommitUpTo)
-        found.push({ buffer, offset, metadata: buffer.commits.metadata });
+        found.push({ buffer, offset, metadata: commits.metadata, ...ranges });
     }
     return found.sort((one, other) => one.buffer.partition - other.buffer.partition);
   }
@@ -209,6 +226,21 @@ export class Committer {
     const names = new Set(offsets.map(({ buffer }) => buffer.topic.name));
     const topics = [...names].filter((name) => cluster.metadata.needsRefresh(name));
     if (topics.length > 0) await cluster.connect({ topics, signal: this.#aborting.signal });
+  }
+
+  /** Repeats the commit without the finished ranges if the coordinator rejects their size. */
+  async #commitProcessed(offsets: readonly Committed[], former: ConsumerGroupMetadata): Promise<Rejections> {
+    const { cluster, groupId } = this.#options;
+    const rejections = await this.#commit(offsets, this.#memberFor(offsets, former));
+    const isTooLarge = (name: string): boolean => rejections.get(name)?.code === 'OFFSET_METADATA_TOO_LARGE';
+    if (!offsets.some(({ buffer, hasRanges }) => hasRanges === true && isTooLarge(buffer.name))) return rejections;
+    this.#storesRanges = false;
+    const text = 'offset.metadata.max.bytes is below 4096, so a restart will repeat the messages that finished early';
+    cluster.logger.warn({ group: groupId }, text);
+    const plain = offsets
+      .filter(({ buffer }) => rejections.has(buffer.name))
+      .map((entry) => (entry.hasRanges === true ? { ...entry, metadata: undefined } : entry));
+    return await this.#commit(plain, this.#memberFor(plain, former));
   }
 
   async #commit(wanted: readonly Committed[], { memberId, epoch }: ConsumerGroupMetadata): Promise<Rejections> {

@@ -45,6 +45,12 @@ export interface ConsumerBatch<M> extends MessageBatch<M> {
 
 type AnyMessage = Message<unknown, unknown>;
 
+/** Without a failure, messages are unprocessed only if the handler has asked for their redelivery. */
+interface Outcome {
+  readonly isProcessed: boolean;
+  readonly failure?: Failure | undefined;
+}
+
 class HandledBatch extends ReceivedBatch<AnyMessage> implements ConsumerBatch<AnyMessage> {
   readonly endOffset: number;
   readonly highWatermark: number;
@@ -95,17 +101,14 @@ export class BatchRun {
     this.#runtime = runtime;
     this.#handler = handler as BatchHandler<unknown>;
     this.#collector = new BatchCollector(cluster.world, runtime, options);
-    this.#loop = new RunLoop(cluster.logger, runtime, options);
-    this.#failures = new FailurePolicy(cluster, runtime, options);
+    this.#loop = new RunLoop(cluster, runtime, options);
+    this.#failures = new FailurePolicy(cluster, runtime, this.#loop, options);
     this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
   }
 
   async run(): Promise<void> {
     try {
-      await this.#loop.run(
-        () => this.#startNext(),
-        () => this.#failures.cancelRetries(),
-      );
+      await this.#loop.run(() => this.#startNext());
     } finally {
       this.#collector.stop();
       await this.#failures.close();
@@ -141,17 +144,22 @@ export class BatchRun {
     while (slice.isOver) await slice.next();
     if (!this.#canContinue(lease)) return false;
     try {
-      return await this.#call(lease, messages);
+      return await this.#call(lease, messages, 1);
     } catch (error) {
       const unprocessed = (): AnyMessage[] => messages.filter(({ offset }) => offset >= lease.from);
-      let isProcessed = false;
-      const failure = await this.#failures.retry(lease, error, async () => {
-        isProcessed = await this.#call(lease, unprocessed());
-      });
+      const { isProcessed, failure } = await this.#retry(lease, { error, attempts: 1 }, unprocessed);
       if (failure === undefined) return isProcessed;
       if (!this.#failures.recovers) throw failure.error;
       return await this.#isolate(lease, unprocessed(), failure);
     }
+  }
+
+  async #retry(lease: RecordLease, first: Failure, messages: () => readonly AnyMessage[]): Promise<Outcome> {
+    let isProcessed = false;
+    const failure = await this.#failures.retry(lease, first, async (attempt) => {
+      isProcessed = await this.#call(lease, messages(), attempt);
+    });
+    return { isProcessed, failure };
   }
 
   async #deserialize(lease: RecordLease): Promise<AnyMessage[]> {
@@ -166,9 +174,9 @@ export class BatchRun {
   }
 
   /** Calls the handler. Returns false if it asked for its unprocessed messages to be redelivered. */
-  async #call(lease: RecordLease, messages: readonly AnyMessage[]): Promise<boolean> {
+  async #call(lease: RecordLease, messages: readonly AnyMessage[], attempt: number): Promise<boolean> {
     if (messages.length === 0) return true;
-    const call = this.#runtime.handlers.begin(lease);
+    const call = this.#runtime.handlers.begin(lease, attempt);
     const batch = new HandledBatch(call, lease, messages);
     await callHandler(call, (input) => this.#handler(input), batch, this.#runtime.traceScope);
     return !batch.redelivers;
@@ -181,16 +189,24 @@ export class BatchRun {
     for (const message of messages) {
       if (slice.isOver) await slice.next();
       if (!this.#canContinue(lease)) return false;
-      let failure = messages.length === 1 ? batchFailure : undefined;
-      try {
-        if (failure === undefined && !(await this.#call(lease, [message]))) return false;
-      } catch (error) {
-        failure = { error, attempts: batchFailure.attempts + 1 };
-      }
+      const { isProcessed, failure } =
+        messages.length === 1
+          ? { isProcessed: false, failure: batchFailure }
+          : await this.#callAlone(lease, message, batchFailure.attempts + 1);
+      if (failure === undefined && !isProcessed) return false;
       if (failure !== undefined) await this.#failures.recover(lease, must(records.get(message.offset)), failure);
       lease.markProcessed(message.offset);
     }
     return true;
+  }
+
+  /** The message keeps its remaining attempts, because another one's error may have ended those of the batch. */
+  async #callAlone(lease: RecordLease, message: AnyMessage, attempt: number): Promise<Outcome> {
+    try {
+      return { isProcessed: await this.#call(lease, [message], attempt) };
+    } catch (error) {
+      return await this.#retry(lease, { error, attempts: attempt }, () => [message]);
+    }
   }
 
   #canContinue(lease: RecordLease): boolean {

@@ -1,24 +1,41 @@
 /** Decides what happens after a handler fails or a record is invalid: retries, `onFailed` and the dead-letter topic. */
-import { backoffMs, sleep } from '@tidelog/base';
+import { RateLimitedLog, type Millis } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
+import { checkAtLeast } from '../../check-options.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
-import { isCausedByClose } from '../../kafka-error.ts';
+import { isCausedByClose, KafkaError } from '../../kafka-error.ts';
+import { unresponsiveAfterMs } from '../../problem-list.ts';
 import { errorText } from '../../queue/core/error-text.ts';
+import { RetryLater } from '../../queue/core/job-errors.ts';
+import {
+  checkBackoff,
+  planFailure,
+  withDefaults,
+  type JobBackoff,
+  type RetryPolicy,
+} from '../../queue/core/retry-policy.ts';
 import type { ConsumerRuntime } from '../consumer-runtime.ts';
 import { DeadLetters, type FailedMessage } from './dead-letters.ts';
 import { Interrupted } from './handler-calls.ts';
+import { maxReportedHandlers } from '../health.ts';
 import { bytesOf } from '../message.ts';
-import type { RecordLease } from '../partition-buffer.ts';
+import type { PartitionBuffer, RecordLease } from '../partition-buffer.ts';
 import { DeserializationError } from '../record-decoder.ts';
 
 /** How `Consumer.run` and `Consumer.runBatches` handle failures. */
 export interface FailureOptions {
   /**
-   * How often a failing handler runs, including the first run. The backoff grows from 100 ms to 10 s. A temporary
-   * failure of a deserializer does not count: it is retried indefinitely.
+   * How often a failing handler runs, including the first run. `UnrecoverableError` skips the remaining attempts, and
+   * `RetryLater` uses up none. Neither does a temporary failure of a deserializer, which is retried indefinitely.
    * @defaultValue 1
    */
   readonly attempts?: number | undefined;
+  /**
+   * The delay before a retry, as for a queue. Later messages of the same partition or key wait for the retry, and all
+   * others continue.
+   * @defaultValue `{ baseMs: 100, maxMs: 10_000 }`
+   */
+  readonly backoff?: JobBackoff | undefined;
   /**
    * Returns false for an error that a retry cannot fix. The remaining retries are then skipped.
    * @defaultValue Every error is retried.
@@ -44,20 +61,46 @@ export interface Failure {
   readonly attempts: number;
 }
 
-const backoff = { baseMs: 100, maxMs: 10_000 };
+/** A message or batch that is being retried, with its latest failure. */
+interface Retry extends Failure {
+  readonly lease: RecordLease;
+  readonly firstFailedAt: Millis;
+  error: unknown;
+  attempts: number;
+}
+
+/** See `RunLoop.backOff`. */
+interface Scheduler {
+  backOff(lease: RecordLease, delayMs: Millis): Promise<boolean>;
+}
+
+/** Shorter than a job's, because other messages wait for the retry. */
+const defaultBackoff = { baseMs: 100, maxMs: 10_000 };
 
 export class FailurePolicy {
   readonly #cluster: Cluster;
   readonly #runtime: ConsumerRuntime;
+  readonly #scheduler: Scheduler;
   readonly #options: FailureOptions;
+  readonly #policy: RetryPolicy;
   readonly #deadLetters: DeadLetters | undefined;
-  readonly #ending = new AbortController();
+  readonly #log: RateLimitedLog;
+  /** In the order of their first failure. */
+  readonly #retries = new Set<Retry>();
 
-  constructor(cluster: Cluster, runtime: ConsumerRuntime, options: FailureOptions) {
+  constructor(cluster: Cluster, runtime: ConsumerRuntime, scheduler: Scheduler, options: FailureOptions) {
+    const { attempts = 1, backoff = {}, deadLetter: topic } = options;
+    checkAtLeast('attempts', attempts, 1);
+    if (typeof backoff !== 'function') checkBackoff(backoff);
     this.#cluster = cluster;
     this.#runtime = runtime;
+    this.#scheduler = scheduler;
     this.#options = options;
-    const { deadLetter: topic } = options;
+    this.#policy = {
+      attempts,
+      backoff: typeof backoff === 'function' ? backoff : withDefaults(backoff, defaultBackoff),
+    };
+    this.#log = new RateLimitedLog(cluster.world, cluster.logger);
     this.#deadLetters = topic === undefined ? undefined : new DeadLetters(cluster, topic, runtime.options.group);
   }
 
@@ -66,43 +109,75 @@ export class FailurePolicy {
     return this.#options.onFailed !== undefined || this.#deadLetters !== undefined;
   }
 
-  /**
-   * Repeats `attempt` after a first failure. Returns undefined once it succeeds, or the failure if no retry is left.
-   * Rejects with `Interrupted` if the lease becomes stale or the run ends.
-   */
-  retry(lease: RecordLease, firstError: unknown, attempt: () => Promise<unknown>): Promise<Failure | undefined> {
-    const failure = { error: firstError, attempts: 1 };
-    return this.#runtime.problems.during(this.#retry(lease, failure, attempt), () => {
-      return `The handler has failed ${failure.attempts} times at ${lease.description}: ${errorText(failure.error)}`;
-    });
+  isRetrying(buffer: PartitionBuffer, offset: number): boolean {
+    return this.#retries.values().some(({ lease }) => lease.includes(buffer, offset));
   }
 
-  /** Updates `failure` after each attempt. */
-  async #retry(
+  /**
+   * Repeats `attempt` after a failure. Returns undefined once it succeeds, or the last failure if no retry is left.
+   * Rejects with `Interrupted` if the lease becomes stale or the run ends.
+   */
+  async retry(
     lease: RecordLease,
-    failure: { error: unknown; attempts: number },
-    attempt: () => Promise<unknown>,
+    first: Failure,
+    attempt: (attempt: number) => Promise<unknown>,
   ): Promise<Failure | undefined> {
-    const { attempts: maxAttempts = 1, retryIf } = this.#options;
-    const { world, logger } = this.#cluster;
-    const { signal } = this.#ending;
+    const { problems } = this.#runtime;
+    const retry = { ...first, lease, firstFailedAt: this.#cluster.world.clock.monotonic() };
+    this.#retries.add(retry);
+    problems.watch(this, (now) => this.#problems(now));
+    try {
+      return await this.#retry(retry, attempt);
+    } finally {
+      this.#retries.delete(retry);
+      if (this.#retries.size === 0) problems.delete(this);
+    }
+  }
+
+  /** Updates `retry` after each attempt. */
+  async #retry(retry: Retry, attempt: (attempt: number) => Promise<unknown>): Promise<Failure | undefined> {
+    const { world } = this.#cluster;
+    const { lease } = retry;
     for (;;) {
-      const { error, attempts } = failure;
+      const { error, attempts } = retry;
       this.#throwIfInterrupted(error);
-      const isFinal = attempts >= maxAttempts || DeserializationError.concerns(error, lease.source);
-      if (isFinal || (retryIf !== undefined && !retryIf(error))) return failure;
-      logger.warn({ partition: lease.buffer.name, offset: lease.from, err: error }, 'message handler failed; retrying');
-      const waitMs = backoffMs(attempts, backoff, world.random);
-      await sleep(world, waitMs, signal).catch(() => undefined);
-      if (lease.isStale || signal.aborted) throw new Interrupted(error);
+      if (this.#isFinal(retry)) return retry;
+      const plan = planFailure(error, attempts, this.#policy, world.random);
+      if (plan.kind === 'dead') {
+        if (plan.isBackoffBroken !== true) return retry;
+        return { attempts, error: new KafkaError('INVALID_ARGUMENT', plan.reason, { cause: error }) };
+      }
+      const fields = { partition: lease.buffer.name, offset: lease.from, err: error };
+      if (plan.kind === 'retry') this.#log.write('warn', 'retry', fields, 'message handler failed; retrying');
+      const { at = 0, delayMs = Number(at) - world.clock.wall() } = plan.delay;
+      if (!(await this.#scheduler.backOff(lease, delayMs))) throw new Interrupted(error);
+      const number = plan.kind === 'retry' ? attempts + 1 : attempts;
       try {
-        await attempt();
+        await attempt(number);
         return undefined;
       } catch (next) {
-        failure.error = next;
-        failure.attempts++;
+        retry.error = next;
+        retry.attempts = number;
       }
     }
+  }
+
+  /** Applies the rules that only a consumer has. */
+  #isFinal({ error, attempts, lease }: Retry): boolean {
+    const { attempts: maxAttempts = 1, retryIf } = this.#options;
+    if (DeserializationError.concerns(error, lease.source)) return true;
+    return !(error instanceof RetryLater) && attempts < maxAttempts && retryIf !== undefined && !retryIf(error);
+  }
+
+  /** Describes the oldest retries only, because an outage can cause one for every key. */
+  #problems(now: Millis): string[] {
+    const problems: string[] = [];
+    for (const { lease, firstFailedAt, attempts, error } of this.#retries) {
+      if (now - firstFailedAt <= unresponsiveAfterMs || problems.length === maxReportedHandlers) break;
+      if (error instanceof RetryLater) continue;
+      problems.push(`The handler has failed ${attempts} times at ${lease.description}: ${errorText(error)}`);
+    }
+    return problems;
   }
 
   /** Reports and dead-letters a record that failed permanently. Rejects with its error if nothing is configured. */
@@ -123,11 +198,6 @@ export class FailurePolicy {
   #throwIfInterrupted(error: unknown): void {
     if (error instanceof Interrupted || isCausedByClose(error)) throw error;
     if (this.#runtime.hasAbandonedHandlers) throw new Interrupted(error);
-  }
-
-  /** Cancels the retry backoffs, because the run is ending. */
-  cancelRetries(): void {
-    this.#ending.abort();
   }
 
   async close(): Promise<void> {

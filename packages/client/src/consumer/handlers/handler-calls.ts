@@ -15,6 +15,11 @@ import type { TimeSlice } from './time-slice.ts';
 /** Lets a handler react to the consumer's state. It is the second argument of a `run` handler and part of a batch. */
 export interface HandlerContext {
   /**
+   * The number of this attempt, starting at 1. Only the retries of `run` and `runBatches` count, so it starts again
+   * when a message is redelivered, for example after a restart.
+   */
+  readonly attempt: number;
+  /**
    * Aborts when the partition is revoked or lost, `processingTimeoutMs` is exceeded, or the consumer closes. The reason
    * is a `KafkaError` with the code `REBALANCE_IN_PROGRESS`, `TIMED_OUT` or `CLOSED`.
    *
@@ -61,11 +66,13 @@ export class HandlerCall implements HandlerContext {
   #release: (() => void) | undefined;
   readonly work: Work;
   readonly slot: number;
+  readonly attempt: number;
 
-  constructor(calls: HandlerCalls, work: Work, slot: number) {
+  constructor(calls: HandlerCalls, work: Work, slot: number, attempt: number) {
     this.#calls = calls;
     this.work = work;
     this.slot = slot;
+    this.attempt = attempt;
   }
 
   /** The signal is created on first use, because an AbortController costs more than delivering a message. */
@@ -180,8 +187,8 @@ export class HandlerCalls {
     return this.#slots.filter((call) => call !== undefined);
   }
 
-  begin(work: Work): HandlerCall {
-    const call = new HandlerCall(this, work, this.#freeSlots.pop() ?? this.#slots.length);
+  begin(work: Work, attempt = 1): HandlerCall {
+    const call = new HandlerCall(this, work, this.#freeSlots.pop() ?? this.#slots.length, attempt);
     this.#slots[call.slot] = call;
     if (this.#timer === undefined) this.#scheduleCheck();
     return call;

@@ -24,6 +24,37 @@ test.each([
   expect(broker.writes).toEqual(['OffsetCommit orders-0@0', 'OffsetCommit orders-0@3']);
 });
 
+test('a key waits for its retry, and the other keys use its handler slot meanwhile', async () => {
+  const { consumer } = await start('aabc');
+  const calls: string[] = [];
+  await consumer.run(
+    ({ offset }, { attempt }) => {
+      calls.push(`${offset}/${attempt}`);
+      if (offset === 0 && attempt === 1) throw new Error('no price');
+    },
+    { orderBy: 'key', attempts: 2 },
+  );
+  expect(calls).toEqual(['0/1', '2/1', '3/1', '0/2', '1/1']);
+});
+
+test('the backlog of a key does not keep a new message from the only handler', async () => {
+  const { broker } = await start('a'.repeat(50));
+  let handled = '';
+  const member = broker.kafka.consumer({ group: 'billing', topics: ['orders'] });
+  await member.run(
+    async ({ value, offset }, { attempt }) => {
+      // During this backoff, the whole backlog joins the key's lane.
+      if (offset === 0 && attempt === 1) throw new Error('no price');
+      if (offset === 1) broker.append('orders-0', 'b');
+      handled += String(value);
+      if (String(value) === 'b') member.stop();
+      await settle();
+    },
+    { orderBy: 'key', attempts: 2 },
+  );
+  expect(handled.indexOf('b')).toBeLessThan(50);
+});
+
 test('after a failure, the messages that wait for the same key are not handled', async () => {
   const { consumer } = await start('aa');
   const handled: number[] = [];

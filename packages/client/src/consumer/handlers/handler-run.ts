@@ -1,13 +1,17 @@
 /** Implements `Consumer.run`: calls the handler concurrently while preserving order per partition or key. */
+import { must, type Millis } from '@tidelog/base';
 import { checkChoice, checkOptions } from '../../check-options.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { unresponsiveAfterMs } from '../../problem-list.ts';
 import { callHandler } from '../../telemetry/tracing.ts';
 import type { ConsumerRuntime } from '../consumer-runtime.ts';
 import { FailurePolicy } from './failure-policy.ts';
 import type { HandlerContext } from './handler-calls.ts';
-import { HeldRecords } from '../held-records.ts';
+import { maxReportedHandlers } from '../health.ts';
+import { KeyLanes, type Lane } from './key-lanes.ts';
 import type { Message } from '../message.ts';
 import type { PartitionBuffer, RecordLease } from '../partition-buffer.ts';
+import { ReadAhead } from './read-ahead.ts';
 import type { RecordDecoder } from '../record-decoder.ts';
 import { commonRunOptionNames, RunLoop, type CommonRunOptions } from './run-loop.ts';
 
@@ -15,7 +19,11 @@ import { commonRunOptionNames, RunLoop, type CommonRunOptions } from './run-loop
 export interface RunOptions extends CommonRunOptions {
   /**
    * Which messages are processed in order: those of a partition, those with the same key in a partition, or none. With
-   * `'key'`, messages without a key are unordered. Commits never pass the first unprocessed message.
+   * `'key'`, messages without a key are unordered.
+   *
+   * The committed offset never passes the first unprocessed message. The commit also stores which later messages have
+   * finished, so that a restart or rebalance does not repeat them. A partition stops reading ahead, and `health()`
+   * reports it, once 2,000 to 12,000 of its messages are unfinished or the waiting ones fill `maxBufferedBytes`.
    * @defaultValue `'partition'`
    */
   readonly orderBy?: 'partition' | 'key' | 'none' | undefined;
@@ -25,24 +33,19 @@ export interface RunOptions extends CommonRunOptions {
 export type MessageHandler<M> = (message: M, context: HandlerContext) => unknown;
 type AnyMessage = Message<unknown, unknown>;
 
-/** The maximum number of messages that may wait for an earlier message with the same key to finish. */
-const maxWaiting = 1000;
-
 export class HandlerRun {
   readonly #runtime: ConsumerRuntime;
   readonly #handler: MessageHandler<AnyMessage>;
   readonly #orderBy: NonNullable<RunOptions['orderBy']>;
-  readonly #lanes = new Map<string, RecordLease[]>();
-  /**
-   * Identifies the per-key message queues (lanes, see `#laneOf`) that have no running handler, because their partition
-   * is paused or the time slice is over. Their messages do not count toward `#waiting`, so that a paused partition
-   * cannot block the others.
-   */
-  readonly #parked = new Set<string>();
-  readonly #waiting: HeldRecords;
+  /** With order by partition, the names of the partitions that have a message in progress. */
+  readonly #busy = new Set<string>();
+  readonly #lanes = new KeyLanes((lease) => this.#release(lease));
+  /** Undefined with order by partition. */
+  readonly #readAhead: ReadAhead | undefined;
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
   readonly #decoder: RecordDecoder<RecordLease>;
+  #isLaneNext = false;
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: MessageHandler<never>, options: RunOptions) {
     checkOptions<RunOptions>('run', options, { ...commonRunOptionNames, orderBy: true });
@@ -50,147 +53,110 @@ export class HandlerRun {
     this.#runtime = runtime;
     this.#handler = handler as MessageHandler<AnyMessage>;
     this.#orderBy = options.orderBy ?? 'partition';
-    this.#waiting = new HeldRecords(runtime.buffers.limits.maxBufferedBytes);
-    this.#loop = new RunLoop(cluster.logger, runtime, options);
-    this.#failures = new FailurePolicy(cluster, runtime, options);
+    const now = (): Millis => cluster.world.clock.monotonic();
+    this.#readAhead = this.#orderBy === 'partition' ? undefined : new ReadAhead(runtime.buffers, now);
+    this.#loop = new RunLoop(cluster, runtime, options);
+    this.#failures = new FailurePolicy(cluster, runtime, this.#loop, options);
     this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
   }
 
   async run(): Promise<void> {
+    const runtime = this.#runtime;
+    runtime.isReadingAhead = this.#readAhead !== undefined;
+    runtime.problems.set(this, (now) => this.#problems(now));
     try {
       await this.#loop.run(
         () => this.#startNext(),
-        () => {
-          this.#failures.cancelRetries();
-          this.#dropWaiting();
-        },
+        () => this.#lanes.dropWaiting(),
       );
     } finally {
+      runtime.isReadingAhead = false;
+      runtime.problems.delete(this);
       await this.#failures.close();
     }
   }
 
+  /** `AssignedPartitions` calls it only for a partition that is not paused, and always after a resumption. */
   readonly #isFree = (buffer: PartitionBuffer): boolean => {
-    return this.#orderBy !== 'partition' || !this.#lanes.has(buffer.name);
+    if (this.#readAhead === undefined) return !this.#busy.has(buffer.name);
+    this.#lanes.onReadable(buffer);
+    return this.#readAhead.admits(buffer);
   };
 
-  /**
-   * Starts the next message that does not have to wait for an earlier one of its partition or key. Returns false if
-   * there is none.
-   */
+  /** Waiting and new messages take turns, so that the backlog of a few keys cannot occupy every handler. */
   #startNext(): boolean {
-    if (this.#parked.size > 0 && this.#startParked()) return true;
-    while (this.#waiting.count < maxWaiting && !this.#waiting.isFull) {
-      const next = this.#runtime.buffers.take(1, this.#isFree);
-      if (next === undefined) return false;
-      const lane = this.#laneOf(next);
-      const before = lane === undefined ? undefined : this.#lanes.get(lane);
-      if (before === undefined) {
-        this.#start(next, lane);
-        return true;
-      }
-      before.push(next);
-      this.#waiting.add(next);
-    }
-    return false;
+    if (this.#orderBy !== 'key') return this.#takeNew();
+    this.#isLaneNext = !this.#isLaneNext;
+    return (this.#isLaneNext && this.#startWaiting()) || this.#takeNew() || this.#startWaiting();
   }
 
-  #startParked(): boolean {
-    for (const lane of this.#parked) {
-      const waiting = this.#lanes.get(lane) ?? [];
-      if (isPaused(waiting[0])) continue;
-      this.#parked.delete(lane);
-      for (const lease of waiting) this.#waiting.add(lease);
-      if (this.#startWaiting(lane, waiting)) return true;
-    }
-    return false;
+  #startWaiting(): boolean {
+    const lane = this.#lanes.takeReady();
+    if (lane !== undefined) void this.#handle(must(lane.running), lane);
+    return lane !== undefined;
   }
 
-  /**
-   * Returns the message's lane, which identifies its partition or its key, depending on `orderBy`. Messages in the same
-   * lane run one at a time. Returns undefined if the message is unordered.
-   */
-  #laneOf({ buffer, records }: RecordLease): string | undefined {
-    if (this.#orderBy === 'partition') return buffer.name;
-    const key = this.#orderBy === 'none' ? null : records[0].key;
-    return key === null ? undefined : `${buffer.name} ${key.toString('latin1')}`;
+  /** Starts the next fetched message, or lets it wait for its key. Returns false if there is none. */
+  #takeNew(): boolean {
+    const lease = this.#runtime.buffers.take(1, this.#isFree);
+    if (lease === undefined) return false;
+    const { memory, keyAt, keyLength } = lease.records[0];
+    const hasLane = this.#orderBy === 'key' && keyLength >= 0;
+    const lane = hasLane ? this.#lanes.add(lease, memory.toString('latin1', keyAt, keyAt + keyLength)) : undefined;
+    if (this.#orderBy === 'partition') this.#busy.add(lease.buffer.name);
+    if (lane === undefined || lane.running === lease) void this.#handle(lease, lane);
+    else this.#readAhead?.hold(lease);
+    return true;
   }
 
-  #start(lease: RecordLease, lane: string | undefined): void {
+  async #handle(lease: RecordLease, lane: Lane | undefined): Promise<void> {
     this.#loop.onStarted();
-    if (lane !== undefined && !this.#lanes.has(lane)) this.#lanes.set(lane, []);
-    void this.#handle(lease, lane);
-  }
-
-  async #handle(lease: RecordLease, lane: string | undefined): Promise<void> {
     try {
-      await this.#attempt(lease);
+      await this.#attempt(lease, 1);
       lease.markProcessed();
     } catch (error) {
       await this.#recover(lease, error).catch((failure: unknown) => this.#loop.fail(failure, lease));
     }
-    lease.release();
-    if (lane !== undefined) this.#continueLane(lane);
-    this.#runtime.buffers.offer(lease.buffer);
+    if (lane !== undefined) this.#lanes.onEnded(lane);
+    this.#release(lease);
     this.#loop.onEnded();
   }
 
-  #attempt(lease: RecordLease): Promise<unknown> {
+  #attempt(lease: RecordLease, attempt: number): Promise<unknown> {
     const message = this.#decoder.decode(lease.source, lease.records[0], lease);
-    if (!(message instanceof Promise)) return this.#call(lease, message);
+    if (!(message instanceof Promise)) return this.#call(lease, message, attempt);
     const deserialized = this.#runtime.handlers.begin(lease).invoke(() => message, undefined);
-    return deserialized.then((value) => this.#call(lease, value as AnyMessage));
+    return deserialized.then((value) => this.#call(lease, value as AnyMessage, attempt));
   }
 
-  #call(lease: RecordLease, message: AnyMessage): Promise<unknown> {
+  #call(lease: RecordLease, message: AnyMessage, attempt: number): Promise<unknown> {
     const { handlers, traceScope } = this.#runtime;
-    return callHandler(handlers.begin(lease), this.#handler, message, traceScope);
+    return callHandler(handlers.begin(lease, attempt), this.#handler, message, traceScope);
   }
 
   async #recover(lease: RecordLease, error: unknown): Promise<void> {
-    const failure = await this.#failures.retry(lease, error, () => this.#attempt(lease));
+    this.#readAhead?.hold(lease);
+    const retry = (attempt: number): Promise<unknown> => this.#attempt(lease, attempt);
+    const failure = await this.#failures.retry(lease, { error, attempts: 1 }, retry);
     if (failure !== undefined) await this.#failures.recover(lease, lease.records[0], failure);
     lease.markProcessed();
   }
 
-  #continueLane(lane: string): void {
-    const waiting = this.#lanes.get(lane) ?? [];
-    if (waiting.length > 0 && this.#runtime.slice.isOver) this.#park(lane, waiting);
-    else this.#startWaiting(lane, waiting);
+  #release(lease: RecordLease): void {
+    lease.release();
+    if (this.#readAhead === undefined) this.#busy.delete(lease.buffer.name);
+    else this.#readAhead.onEnded(lease);
+    this.#runtime.buffers.offer(lease.buffer);
   }
 
-  /**
-   * Starts the next message that is waiting for this partition or key. Drops any waiting messages that a rebalance or
-   * seek has made stale.
-   */
-  #startWaiting(lane: string, waiting: RecordLease[]): boolean {
-    for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
-      if (isPaused(next)) {
-        this.#park(lane, waiting);
-        return false;
-      }
-      waiting.shift();
-      this.#waiting.remove(next);
-      if (!next.isStale && !this.#loop.mustEnd) {
-        this.#start(next, lane);
-        return true;
-      }
-      next.release();
-    }
-    this.#lanes.delete(lane);
-    return false;
+  /** A key that is merely busy also reaches the limit, but its partition then advances with each of its messages. */
+  #problems(now: Millis): string[] {
+    const stopped = this.#readAhead?.stopped.slice(0, maxReportedHandlers) ?? [];
+    return stopped.flatMap(([buffer, since]) => {
+      const offset = this.#lanes.firstOfLongest(buffer)?.from ?? buffer.committable ?? -1;
+      if (now - since <= unresponsiveAfterMs && !this.#failures.isRetrying(buffer, offset)) return [];
+      const state = `Reading ${buffer.name} has stopped at its read-ahead limit`;
+      return `${state}, until the message at offset ${offset} finishes`;
+    });
   }
-
-  #park(lane: string, waiting: readonly RecordLease[]): void {
-    this.#parked.add(lane);
-    for (const lease of waiting) this.#waiting.remove(lease);
-  }
-
-  #dropWaiting(): void {
-    for (const waiting of this.#lanes.values()) for (const each of waiting.splice(0)) each.release();
-  }
-}
-
-function isPaused(next: RecordLease | undefined): boolean {
-  return next !== undefined && !next.buffer.isReadable && !next.isStale;
 }

@@ -1,10 +1,10 @@
-/** The errors with which a job handler overrides the queue's retry policy. */
+/** The errors with which a handler of a queue, `run` or `runBatches` overrides its retry policy. */
 import { brandErrorClasses } from '@tidelog/base';
 import { checkOptions } from '../../check-options.ts';
 import { checkDelay, type Delay } from './due-time.ts';
 
 /**
- * Thrown by a handler to run the job again later without using up an attempt, for example after a rate limit.
+ * Thrown by a handler to run its job or message again later without using up an attempt, as after a rate limit.
  *
  * @example
  * ```ts
@@ -27,7 +27,7 @@ export class RetryLater extends Error {
 }
 
 /**
- * Thrown by a handler to make the job dead without further attempts.
+ * Thrown by a handler to skip the remaining attempts. A job is then dead, and a consumer's message has failed.
  *
  * @example
  * ```ts

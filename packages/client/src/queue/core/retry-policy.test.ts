@@ -26,10 +26,15 @@ test('a job is dead if its backoff function throws or returns no delay', () => {
   const throwing = (): never => {
     throw new Error('bug');
   };
-  expect(plan(1, throwing)).toEqual({ kind: 'dead', reason: 'failed (the backoff function failed: bug)' });
+  expect(plan(1, throwing)).toEqual({
+    kind: 'dead',
+    reason: 'failed (the backoff function failed: bug)',
+    isBackoffBroken: true,
+  });
   expect(plan(1, () => NaN)).toEqual({
     kind: 'dead',
     reason: 'failed (the backoff function returned NaN, not a delay)',
+    isBackoffBroken: true,
   });
 });
 

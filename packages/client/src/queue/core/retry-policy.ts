@@ -1,5 +1,7 @@
-/** Decides what happens to a job whose handler has thrown. */
+/** Decides what happens to a job or a consumer's message whose handler has thrown. */
 import { backoffMs, type Millis, type Random } from '@tidelog/base';
+import { checkOptions } from '../../check-options.ts';
+import { KafkaError } from '../../kafka-error.ts';
 import { isDelay, type Delay } from './due-time.ts';
 import { RetryLater, UnrecoverableError } from './job-errors.ts';
 import { errorText } from './error-text.ts';
@@ -14,12 +16,12 @@ export type JobBackoff = ExponentialBackoff | ((attempt: number, error: unknown)
 export interface ExponentialBackoff {
   /**
    * The delay before the first retry, in milliseconds.
-   * @defaultValue 1000
+   * @defaultValue 1000 for a job, and 100 for a consumer
    */
   readonly baseMs?: Millis | undefined;
   /**
    * The longest delay, in milliseconds.
-   * @defaultValue 3600000, or `baseMs` if that is larger
+   * @defaultValue 3600000 for a job and 10000 for a consumer, or `baseMs` if that is larger
    */
   readonly maxMs?: Millis | undefined;
 }
@@ -32,7 +34,7 @@ export interface RetryPolicy {
 export type FailureOutcome =
   | { readonly kind: 'postpone'; readonly delay: Delay }
   | { readonly kind: 'retry'; readonly delay: Delay; readonly reason: string }
-  | { readonly kind: 'dead'; readonly reason: string };
+  | { readonly kind: 'dead'; readonly reason: string; readonly isBackoffBroken?: true };
 
 export const defaultAttempts = 5;
 const defaultBackoff = { baseMs: 1000, maxMs: 3_600_000 };
@@ -52,9 +54,17 @@ export function planFailure(error: unknown, attempt: number, policy: RetryPolicy
   try {
     const delayMs: unknown = backoff(attempt, error);
     if (isDelay(delayMs)) return { kind: 'retry', delay: { delayMs }, reason };
-    return { kind: 'dead', reason: `${reason} (the backoff function returned ${errorText(delayMs)}, not a delay)` };
+    return {
+      kind: 'dead',
+      reason: `${reason} (the backoff function returned ${errorText(delayMs)}, not a delay)`,
+      isBackoffBroken: true,
+    };
   } catch (failure) {
-    return { kind: 'dead', reason: `${reason} (the backoff function failed: ${errorText(failure)})` };
+    return {
+      kind: 'dead',
+      reason: `${reason} (the backoff function failed: ${errorText(failure)})`,
+      isBackoffBroken: true,
+    };
   }
 }
 
@@ -71,7 +81,15 @@ export function decodeBackoff(text: string): ExponentialBackoff | undefined {
   return isDelay(baseMs) && isDelay(maxMs) ? { baseMs, maxMs } : undefined;
 }
 
-function withDefaults(backoff: ExponentialBackoff): typeof defaultBackoff {
-  const { baseMs = defaultBackoff.baseMs, maxMs = Math.max(baseMs, defaultBackoff.maxMs) } = backoff;
+export function withDefaults(backoff: ExponentialBackoff, defaults = defaultBackoff): typeof defaultBackoff {
+  const { baseMs = defaults.baseMs, maxMs = Math.max(baseMs, defaults.maxMs) } = backoff;
   return { baseMs, maxMs };
+}
+
+export function checkBackoff(backoff: ExponentialBackoff = {}): void {
+  if (typeof backoff === 'object') checkOptions('backoff', backoff, { baseMs: true, maxMs: true });
+  if (typeof backoff === 'object' && isDelay(backoff.baseMs ?? 0) && isDelay(backoff.maxMs ?? 0)) return;
+  const expected =
+    'expected { baseMs, maxMs } with finite numbers of at least 0. Only a queue or a consumer can have a function';
+  throw new KafkaError('INVALID_ARGUMENT', `Invalid backoff ${JSON.stringify(backoff) ?? typeof backoff}: ${expected}`);
 }
