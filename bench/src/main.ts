@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFlags, repositoryRoot } from '@tidelog/harness';
 import { balancer } from './benchmarks/balancer.ts';
+import { byKey } from './benchmarks/by-key.ts';
 import { callers } from './benchmarks/callers.ts';
 import { clients } from './benchmarks/clients.ts';
 import { clusterScale } from './benchmarks/cluster-scale.ts';
@@ -35,6 +36,7 @@ const standalone = [
   callers,
   testKit,
   clients,
+  byKey,
   queues,
   failover,
   clusterScale,

@@ -23,3 +23,15 @@ export interface ProduceJob extends ClientJob {
 export interface ConsumeJob extends ClientJob {
   readonly records: number;
 }
+
+export interface ByKeyJob extends ClientJob {
+  /** The client's method that calls the handler. */
+  readonly method: 'run' | 'eachMessage' | 'eachBatch';
+  readonly partitions: number;
+  readonly concurrency: number;
+  /** How long each call of the handler waits. */
+  readonly handlerMs: number;
+  /** The keys are numbers, and those below this one always fail. */
+  readonly stuckKeys: number;
+  readonly durationMs: number;
+}
