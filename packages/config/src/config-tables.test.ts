@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { limitConfigs } from './broker/limit-configs.ts';
 import type { ConfigDefinition } from './config-definition.ts';
 import { brokerDefinition, configDefinitions, type ConfigDefinitions } from './config-tables.ts';
-import { nearestKey } from './nearest-key.ts';
+import { nearestKey } from './suggestions.ts';
 
 /** Only broker keys have an update mode, and only topic keys have synonyms. */
 interface KeyFacts extends Partial<Pick<ConfigDefinition, 'type' | 'default' | 'internal' | 'update'>> {

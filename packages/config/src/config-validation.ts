@@ -15,7 +15,7 @@ import {
 import { ConfigError, defaultValue, parseConfigValue } from './config-value.ts';
 import { ignoredKey } from './ignored-keys.ts';
 import { limitsByAddress, overridesKey } from './limits-by-address.ts';
-import { hintFor } from './nearest-key.ts';
+import { hintFor } from './suggestions.ts';
 import { budgetKeyError } from './state-limits.ts';
 
 export type ConfigValues = ReadonlyMap<string, ConfigValue>;

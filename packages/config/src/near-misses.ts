@@ -3,7 +3,7 @@
  * The match is stricter than that of a hint, because other distributions and Kubernetes set keys of their own.
  */
 import { configDefinitions } from './config-tables.ts';
-import { nearestKey } from './nearest-key.ts';
+import { nearestKey } from './suggestions.ts';
 
 const criticalKeys = [
   /^(ssl|sasl|security|authorizer|principal|delegation|topic\.policy)\./,

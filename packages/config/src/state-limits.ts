@@ -3,7 +3,7 @@
  * the others. The name of a kind is also part of its `tidelog_state_*` metrics.
  */
 import type { Limit } from '@tidelog/base';
-import { hintFor } from './nearest-key.ts';
+import { hintFor } from './suggestions.ts';
 
 /** The kinds that `max.state.bytes` limits. The default budget is the heap limit divided by the number. */
 const heapDivisors = {

@@ -16,7 +16,7 @@ import {
 } from '../config-tables.ts';
 import { ConfigError } from '../config-value.ts';
 import { isCriticalKey, nearMissOf, unknownKeyText } from '../near-misses.ts';
-import { nearestKey } from '../nearest-key.ts';
+import { nearestKey } from '../suggestions.ts';
 import { settingOf } from '../settings.ts';
 import { budgetKeyError } from '../state-limits.ts';
 import type { Checks } from './checks.ts';
