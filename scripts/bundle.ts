@@ -6,14 +6,15 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
+import workspace from '../package.json' with { type: 'json' };
 import { chunkToScript } from './chunk-to-script.ts';
 import { buildConsole } from './console.ts';
 import { writeLicenses } from './licenses.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
-/** The oldest Node version that the bundles support. The sources need a newer one, which the workspace installs. */
-export const oldestNode = 'node22.15';
+/** The oldest supported versions of Node.js. The libraries run inside other applications, so they support more. */
+export const oldestNode = { command: workspace.engines.node.slice('>='.length), libraries: '22.15' } as const;
 
 /** Optional native dependencies of packages/cli. They cannot be bundled and are loaded on first use. */
 export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
@@ -48,7 +49,7 @@ const commonOptions = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: oldestNode,
+  target: `node${oldestNode.command}`,
   conditions: ['source'],
   external: nativeLibraries,
   // Leave keepNames off, because it would add an Object.defineProperty call per closure. Names are preserved anyway,

@@ -2,13 +2,7 @@
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import {
-  checkPackageManager,
-  checkTarball,
-  isWorkspaceRoot,
-  packageManagerOf,
-  type PackageManager,
-} from './package-manager.ts';
+import { checkPackageManager, checkTarball, packageManagerOf, workspaceRootOf } from './target-project.ts';
 import { run } from './portable.ts';
 import { packAll } from './release/pack.ts';
 
@@ -45,7 +39,8 @@ if (wanted.length < names.length || project === root) {
   process.exit(names.includes('--help') ? 0 : 2);
 }
 
-const missing = checkPackageManager(project);
+const manager = await packageManagerOf(project);
+const missing = await checkPackageManager(project);
 if (missing !== undefined) {
   console.error(missing);
   process.exit(1);
@@ -74,15 +69,14 @@ for (const warning of warnings) console.warn(warning);
 
 /** Adds a dependency with the package manager that the project uses. */
 function add(args: readonly string[]): void {
-  const manager = packageManagerOf(project);
   // Drop the variables that npm derived from --prefix, because they would make it install into the clone.
   const env = Object.fromEntries(Object.entries(process.env).filter(([key]) => !/^npm_config_.*prefix$/i.test(key)));
-  run(manager, ['add', ...flagsOf(manager), ...args], { cwd: project, env, stdio: 'inherit' });
+  run(manager, ['add', ...managerFlags(), ...args], { cwd: project, env, stdio: 'inherit' });
 }
 
-function flagsOf(manager: PackageManager): string[] {
+function managerFlags(): string[] {
   if (manager === 'npm') return ['--no-audit', '--no-fund'];
-  if (!isWorkspaceRoot(project)) return [];
+  if (workspaceRootOf(project) !== project) return [];
   // pnpm and Yarn 1 need this flag in the root of a workspace. Later versions of Yarn reject it.
   const needsFlag = manager === 'pnpm' || run('yarn', ['--version'], { cwd: project }).startsWith('1.');
   return needsFlag ? ['--ignore-workspace-root-check'] : [];

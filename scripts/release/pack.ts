@@ -67,7 +67,7 @@ async function stageLibrary(
     bundle: true,
     format: 'cjs',
     platform: 'node',
-    target: oldestNode,
+    target: `node${oldestNode.libraries}`,
     conditions: ['source'],
     // The libraries never load the HTTP endpoint or the JSON logger, so leave out their dependencies. The test kit
     // loads the AWS SDK only for an s3: URL, from the user's project.
@@ -92,7 +92,7 @@ async function bundleAsOneFile(entry: string, outdir: string, options: BuildOpti
 
 /** Returns code that throws a clear error on an unsupported Node version. npm itself only prints a warning. */
 function nodeVersionCheck(name: string): string {
-  const [major, minor] = oldestNode.slice('node'.length).split('.');
+  const [major, minor] = oldestNode.libraries.split('.');
   return `{
     const [major, minor] = process.versions.node.split('.').map(Number);
     if (major < ${major} || (major === ${major} && minor < ${minor})) {
@@ -113,7 +113,7 @@ function manifestOf(one: Published, { version, license, dependencies }: Manifest
     license,
     ...repositoryFields(one),
     publishConfig: { access: 'public' },
-    engines: { node: `>=${oldestNode.slice('node'.length)}` },
+    engines: { node: `>=${one.library === undefined ? oldestNode.command : oldestNode.libraries}` },
     type: types === undefined ? 'module' : 'commonjs',
     ...main,
     ...(one.arrange === undefined && { exports: { ...entry, ...one.subpaths, './package.json': './package.json' } }),
@@ -144,7 +144,8 @@ function emitDeclarations(to: string): void {
 
 function pack(staged: string, destination: string): string {
   const output = run('npm', ['pack', '--json', '--pack-destination', destination], { cwd: staged });
-  const [packed] = JSON.parse(output) as { readonly filename: string }[];
+  // npm 11 prints an array, and npm 12 an object by package name.
+  const [packed] = Object.values(JSON.parse(output) as Record<string, { readonly filename: string }>);
   if (packed === undefined) throw new Error(`npm pack produced no tarball in ${staged}`);
   return join(destination, packed.filename);
 }

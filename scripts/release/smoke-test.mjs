@@ -28,7 +28,7 @@ await test('the test kit serves a schema registry', async (context) => {
 });
 
 for (const storage of ['memory', 'disk']) {
-  await test(`every package works with a cluster whose storage is ${storage}`, async (context) => {
+  await test(`both clients work with a cluster whose storage is ${storage}`, async (context) => {
     const cluster = await createCluster({ brokers: 3, storage, tieredStorage: true, topics: { orders: {} } });
     const kafka = new Kafka(cluster.bootstrap);
     context.after(() => kafka.close().finally(() => cluster.close()));
@@ -42,15 +42,25 @@ for (const storage of ['memory', 'disk']) {
     await producer.send({ topic: 'orders', messages: [{ value: 'kafkajs' }] });
     await producer.disconnect();
 
-    const produce = ['produce', 'orders', 'cli', '--bootstrap-server', cluster.bootstrap];
-    await promisify(execFile)(process.execPath, ['node_modules/tidelog/bin/tidelog.mjs', ...produce]);
-
     const values = [];
     const consumer = kafka.consumer({ group: 'smoke', topics: ['orders'], stopAtEnd: true });
     for await (const { value } of consumer) values.push(String(value));
-    assert.deepEqual(values, [...codecs, 'kafkajs', 'cli']);
+    assert.deepEqual(values, [...codecs, 'kafkajs']);
   });
 }
+
+await test('the tidelog command works, or names the version of Node.js that it requires', async (context) => {
+  const cluster = await createCluster({ topics: { orders: {} } });
+  context.after(() => cluster.close());
+  const produce = ['produce', 'orders', 'cli', '--bootstrap-server', cluster.bootstrap];
+  const produced = promisify(execFile)(process.execPath, ['node_modules/tidelog/bin/tidelog.mjs', ...produce]);
+  if (Number.parseInt(process.versions.node, 10) < 26) {
+    await assert.rejects(produced, { code: 1, stderr: /^tidelog requires Node.js 26\S* or later, but .*\n$/ });
+    return;
+  }
+  await produced;
+  assert.equal((await cluster.waitForRecords('orders'))[0].value, 'cli');
+});
 
 await test('the client skips only the record that a registry serde finds invalid', async (context) => {
   const cluster = await createCluster({ schemaRegistry: true, topics: { totals: {} } });

@@ -4,12 +4,14 @@
 import { existsSync } from 'node:fs';
 import process, { env, version, versions } from 'node:process';
 
+const oldestNode = '26.4';
+
 rejectOtherRuntimes();
-enlargeThreadPool();
+rejectOldNode();
+// A node divides the thread pool among its disks, and the default of four threads leaves too few for each.
+env.UV_THREADPOOL_SIZE ??= '16';
 const bundle = new URL('../dist/bundle/main.js', import.meta.url);
 if (existsSync(bundle)) {
-  rejectOldNode();
-  silenceExperiments();
   // Exit immediately on these signals until the command installs its own handlers. Explicit handlers are needed because
   // a process that runs as PID 1 in a container ignores unhandled signals.
   for (const [signal, code] of Object.entries({ SIGINT: 130, SIGTERM: 143 })) {
@@ -27,23 +29,16 @@ function rejectOtherRuntimes() {
   const runtime = ['Bun', 'Deno'].find((name) => name.toLowerCase() in versions);
   if (runtime === undefined) return;
   console.error(
-    `tidelog requires Node.js 22.15 or later, but it was started with ${runtime}. Run "npx tidelog" instead`,
+    `tidelog requires Node.js ${oldestNode} or later, but it was started with ${runtime}. Run "npx tidelog" instead`,
   );
   process.exit(1);
 }
 
-/**
- * A node divides the thread pool among its disks, and the default of four threads leaves too few for each. The size is
- * fixed on first use, and older Node.js versions may have used the pool to load this file.
- */
-function enlargeThreadPool() {
-  if (Number.parseInt(versions.node, 10) >= 26) env.UV_THREADPOOL_SIZE ??= '16';
-}
-
 function rejectOldNode() {
-  const [major, minor] = version.slice(1).split('.').map(Number);
-  if (major > 22 || (major === 22 && minor >= 15)) return;
-  console.error(`tidelog requires Node.js 22.15 or later, but the current version is ${version}`);
+  const [major, minor] = versions.node.split('.').map(Number);
+  const [oldestMajor, oldestMinor] = oldestNode.split('.').map(Number);
+  if (major > oldestMajor || (major === oldestMajor && minor >= oldestMinor)) return;
+  console.error(`tidelog requires Node.js ${oldestNode} or later, but the current version is ${version}`);
   process.exit(1);
 }
 
@@ -59,13 +54,4 @@ function stopWithNpm() {
     process.kill(process.pid, 'SIGTERM');
   }, 250);
   watch.unref();
-}
-
-/** Suppresses the warnings that older Node.js versions print for APIs that have since become stable. */
-function silenceExperiments() {
-  const printers = process.listeners('warning');
-  process.removeAllListeners('warning');
-  process.on('warning', (warning) => {
-    if (warning.name !== 'ExperimentalWarning') for (const print of printers) print(warning);
-  });
 }

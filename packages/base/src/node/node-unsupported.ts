@@ -2,6 +2,6 @@
 export function unsupportedNodeError(feature: string, privatePart: string): Error {
   return new Error(
     `Node.js ${process.version} is not supported: ${feature} needs ${privatePart}, which this version has changed. ` +
-      'Upgrade Tidelog, or use Node.js 22, 24 or 26',
+      'Upgrade Tidelog, or use Node.js 26',
   );
 }

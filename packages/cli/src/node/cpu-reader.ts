@@ -12,8 +12,7 @@ export function cpuReader(root = '/'): () => CpuReading {
   let waitedMs = 0;
   return () => {
     const all = process.cpuUsage();
-    // Node.js has had `threadCpuUsage` since version 22.19.
-    const eventLoop = (process as Partial<NodeJS.Process>).threadCpuUsage?.() ?? all;
+    const eventLoop = process.threadCpuUsage();
     const [, waitedNanos] = numbersIn(posix.join(root, 'proc/self/schedstat'));
     if (waitedNanos !== undefined) waitedMs = waitedNanos / 1e6;
     // The quota can change while the process runs.

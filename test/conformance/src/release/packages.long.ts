@@ -274,13 +274,13 @@ describe.for(['bun', 'deno'] as const)('on %s', (runtime) => {
 
   test('the tidelog command reports that it requires Node.js', options, async () => {
     const started = runFile(runtime, join(project, 'node_modules/tidelog/bin/tidelog.mjs'), { args: ['--version'] });
-    await expect(started).rejects.toThrow(/tidelog requires Node.js 22.15 or later, but it was started with/);
+    await expect(started).rejects.toThrow(/tidelog requires Node.js 26.4 or later, but it was started with/);
   });
 });
 
 test('the smoke test that CI runs on other operating systems passes', () => {
   cpSync(join(root, 'scripts/release/smoke-test.mjs'), join(project, 'smoke-test.mjs'));
-  expect(run(process.execPath, '--test', '--test-reporter=tap', 'smoke-test.mjs')).toContain('# pass 6');
+  expect(run(process.execPath, '--test', '--test-reporter=tap', 'smoke-test.mjs')).toContain('# pass 7');
 });
 
 test('tidelog-testing passes the bootstrap servers to any command', () => {

@@ -36,5 +36,5 @@ test('the packages work on the Windows build of Node.js', requireTools('wine', '
   const output = openSync(report, 'w');
   const args = [toolPath('windows-node'), '--test-reporter=tap', 'smoke-test.mjs'];
   spawnSync('wine', args, { cwd, env, stdio: ['ignore', output, output], timeout: 600_000 });
-  expect(readFileSync(report, 'utf8')).toContain('# pass 6');
+  expect(readFileSync(report, 'utf8')).toContain('# pass 7');
 });

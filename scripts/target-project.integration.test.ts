@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkPackageManager, checkTarball } from './package-manager.ts';
+import { checkPackageManager, checkTarball } from './target-project.ts';
 import { run } from './portable.ts';
 
 function projectWith(name: string, text: string): string {
@@ -12,10 +12,12 @@ function projectWith(name: string, text: string): string {
   return project;
 }
 
-test('a missing package manager is named with its fix', () => {
+test('a missing package manager is named with its fix', async () => {
   const project = projectWith('yarn.lock', '');
-  expect(checkPackageManager(project, { PATH: project })).toMatch(/uses yarn, which is not on the PATH.*corepack/);
-  expect(checkPackageManager(projectWith('package-lock.json', ''))).toBeUndefined();
+  expect(await checkPackageManager(project, { PATH: project })).toMatch(
+    /uses yarn, which is not on the PATH.*corepack/,
+  );
+  expect(await checkPackageManager(projectWith('package-lock.json', ''))).toBeUndefined();
 });
 
 test.for([

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { packageManagerOf } from './package-manager.ts';
+import { packageManagerOf } from './target-project.ts';
 
 const workspace = { 'package.json': '{ "workspaces": ["packages/*"] }' };
 
@@ -18,11 +18,11 @@ test.for([
   ],
   ['a directory with an unrelated lock file', { 'yarn.lock': '' }, 'npm'],
   ['a workspace, with its own lock file,', { 'pnpm-workspace.yaml': '', 'packages/billing/yarn.lock': '' }, 'yarn'],
-] as const)('a project in %s uses the right package manager', ([, files, manager]) => {
+] as const)('a project in %s uses the right package manager', async ([, files, manager]) => {
   const root = mkdtempSync(join(tmpdir(), 'tidelog-workspace-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const project = join(root, 'packages/billing');
   mkdirSync(project, { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
-  expect(packageManagerOf(project)).toBe(manager);
+  expect(await packageManagerOf(project)).toBe(manager);
 });
