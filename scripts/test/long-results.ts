@@ -1,4 +1,4 @@
-/** The most recent result of each long test file, as recorded in test/conformance/long-results.json. */
+/** The most recent result of each long test file, as recorded in .cache/long-results.json. */
 import type { Results } from './summary.ts';
 
 export interface LongResult {
@@ -25,7 +25,7 @@ export function leastRecentFirst(names: readonly string[], results: LongResults)
   return names.toSorted((a, b) => dateOf(a).localeCompare(dateOf(b)) || a.localeCompare(b));
 }
 
-/** Formats the results file with one line for each existing test file, so that a diff shows what ran. */
+/** Formats the results file with one line for each existing test file. */
 export function formatResults(names: readonly string[], results: LongResults): string {
   const recorded = names.filter((name) => results[name] !== undefined).sort();
   return `{\n${recorded.map((name) => `  "${name}": ${JSON.stringify(results[name])}`).join(',\n')}\n}\n`;

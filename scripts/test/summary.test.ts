@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { combine, forbidSkips, formatProgress, formatSummary } from './summary.ts';
+import { combine, forbidSkips, formatProgress, formatSummary, requireOneTest } from './summary.ts';
 
 const reason = 'kcat is not installed. Run "npm run setup"';
 const withSkips = combine([
@@ -51,4 +51,11 @@ test('a progress line has the elapsed time and the state of each running step', 
     { name: 'lint', report: undefined },
   ];
   expect(formatProgress(65.7, steps)).toBe('1:05  unit 3/9 files (4 failed), lint');
+});
+
+test('a run in which every test was skipped fails', () => {
+  const selected = { kind: 'long', patterns: ['kubernetes'] };
+  const skipped = [{ kind: 'long', file: 'kubernetes-nodes.long.ts', reason: 'no image' }];
+  const failuresOf = (passed: number) => requireOneTest({ passed, failed: [], skipped }, selected).failed;
+  expect([failuresOf(0), failuresOf(1)]).toEqual([[{ ...selected, name: 'no test has run' }], []]);
 });

@@ -50,6 +50,12 @@ export function forbidSkips({ passed, failed, skipped }: Results): Results {
   return { passed, failed: [...failed, ...forbidden], skipped: [] };
 }
 
+/** Fails a run in which every test was skipped, so that a lost environment variable cannot look like a pass. */
+export function requireOneTest(results: Results, selected: Filters): Results {
+  if (results.passed > 0 || results.failed.length > 0) return results;
+  return { ...results, failed: [{ ...selected, name: 'no test has run' }] };
+}
+
 /** Returns a line about the running steps, such as `1:20  unit 120/480 files, lint`. */
 export function formatProgress(
   seconds: number,

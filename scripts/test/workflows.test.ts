@@ -5,11 +5,9 @@ import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { glob } from '../portable.ts';
-import type { LongResults } from './long-results.ts';
 import { filesOf, remainingOf, select, type Level } from './selection.ts';
 
 interface Job {
-  readonly 'timeout-minutes': number;
   readonly strategy?: { readonly matrix: { readonly filters?: readonly string[] } };
   readonly steps?: readonly { readonly run?: string; readonly with?: Record<string, unknown> }[];
 }
@@ -87,12 +85,9 @@ test('the job that builds an earlier commit checks out the history', () => {
   expect(job.steps?.[0]?.with).toMatchObject({ 'fetch-depth': 0 });
 });
 
-test("the recorded durations of each job's long tests take at most two thirds of its timeout", () => {
-  const recorded = JSON.parse(read('test/conformance/long-results.json')) as LongResults;
-  for (const { name, job, tests } of runs) {
-    const seconds = tests.reduce((sum, file) => sum + (recorded[basename(file, '.long.ts')]?.seconds ?? 0), 0);
-    expect(seconds / 60, name).toBeLessThanOrEqual((job['timeout-minutes'] * 2) / 3);
-  }
+test('no job relies on sudo to preserve its environment', () => {
+  for (const workflow of glob('.github/**/*.yml', { cwd: root }))
+    expect(read(workflow), workflow).not.toMatch(/sudo (-E|--preserve-env)|sudo .*npm/);
 });
 
 test("every action other than GitHub's own is pinned to a commit", () => {
