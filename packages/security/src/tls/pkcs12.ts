@@ -1,8 +1,5 @@
-/**
- * Reads PKCS#12 stores, the format that Java's keytool writes. It uses node-forge because Node cannot read stores
- * without a private key (trust stores) or with legacy ciphers that OpenSSL has disabled.
- */
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+/** Reads PKCS#12 stores, the format that Java's keytool writes. */
+import crypto, { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 import type { asn1 } from 'node-forge';
 import { pemOf } from './pem.ts';
 
@@ -13,8 +10,38 @@ export interface KeyStoreContent {
   readonly certificates: readonly string[];
 }
 
+interface ParsedStore {
+  readonly privateKey: KeyObject | null;
+  readonly certificate: X509Certificate | null;
+  readonly additionalCertificates: readonly X509Certificate[];
+}
+
+/** @types/node does not declare this function, and the test kit also runs on versions of Node.js that lack it. */
+interface Pkcs12Parser {
+  readonly parsePKCS12?: (bytes: Buffer, options: { readonly passphrase: string }) => ParsedStore;
+}
+
+const noCertificate = 'the store contains a private key but no matching certificate';
+
 /** Parses a PKCS#12 store. Throws if the password is wrong or the data is not PKCS#12. */
 export async function readPkcs12(bytes: Buffer, password: string): Promise<KeyStoreContent> {
+  let store: ParsedStore | undefined;
+  try {
+    store = (crypto as Pkcs12Parser).parsePKCS12?.(bytes, { passphrase: password });
+  } catch {
+    // OpenSSL has disabled the ciphers of Java 8. node-forge reads them, and reports any other cause too.
+  }
+  return store === undefined ? await readWithForge(bytes, password) : contentOf(store);
+}
+
+function contentOf({ privateKey, certificate, additionalCertificates }: ParsedStore): KeyStoreContent {
+  if (privateKey !== null && certificate === null) throw new Error(noCertificate);
+  const certificates = certificate === null ? additionalCertificates : [certificate, ...additionalCertificates];
+  const key = privateKey?.export({ type: 'pkcs8', format: 'pem' }).toString();
+  return { key, certificates: certificates.map(String) };
+}
+
+async function readWithForge(bytes: Buffer, password: string): Promise<KeyStoreContent> {
   const { default: forge } = await import('node-forge');
   const pem = (label: string, tree: asn1.Asn1): string => {
     return pemOf(label, Buffer.from(forge.asn1.toDer(tree).getBytes(), 'latin1').toString('base64'));
@@ -34,7 +61,7 @@ export async function readPkcs12(bytes: Buffer, password: string): Promise<KeySt
   if (key === undefined) return { key, certificates };
   const secret = createPrivateKey(key);
   const own = certificates.find((certificate) => new X509Certificate(certificate).checkPrivateKey(secret));
-  if (own === undefined) throw new Error('the store contains a private key but no matching certificate');
+  if (own === undefined) throw new Error(noCertificate);
   return { key, certificates: [own, ...certificates.filter((certificate) => certificate !== own)] };
 }
 
