@@ -115,6 +115,22 @@ test.each(['--all', '--contains bounced'])('a redrive with %s prints its counts 
   expect(error).toHaveBeenCalledWith('Moved 0 of 1001 dead jobs: 1 remaining, 1000 unconfirmed.');
 });
 
+test('Ctrl-C stops a redrive after the request in flight, and reports the exact counts', async () => {
+  const queue = kafka.queue<number>('interrupted');
+  await queue.addBulk(Array.from({ length: 1001 }, (_, value) => ({ value })));
+  const fail = () => Promise.reject(new UnrecoverableError('bounced'));
+  const worker = queue.work(fail, { concurrency: 100, onFailed: () => undefined });
+  await expect.poll(async () => (await queue.describe())?.dead, { timeout: 60_000 }).toBe(1001);
+  await worker.close();
+  const interrupt = (event: string | symbol, listener: () => void): void => {
+    if (event === 'SIGINT') queueMicrotask(listener);
+  };
+  process.on('newListener', interrupt);
+  const redriving = run('queues redrive interrupted --all').finally(() => process.off('newListener', interrupt));
+  await expect(redriving).rejects.toThrow('interrupted. Moved 1000 of 1001 dead jobs: 1 remaining');
+  expect(await queue.describe()).toMatchObject({ dead: 1, waiting: 1000 });
+});
+
 test('a search lists at most --max jobs, and its next page has the remaining matches', async () => {
   const values = ['red', 'blue', 'red', 'blue', 'red'];
   await kafka.queue<string>('paint').addBulk(values.map((value, n) => ({ value, id: `job-${n}` })));

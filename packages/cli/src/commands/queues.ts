@@ -15,6 +15,7 @@ import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
 import { jsonBytes } from '../records/record-format.ts';
 import { StatusLine } from '../support/status-line.ts';
+import { onStopSignal } from '../support/stop-signal.ts';
 import { milliseconds } from '../support/units.ts';
 
 /** The options of all subcommands. Each subcommand declares those that it reads. */
@@ -294,15 +295,24 @@ async function redriveMatches(queue: Queue<Buffer>, flags: Flags, filter: Record
 
 const jobsPerRedrive = 1000;
 
-/** Redrives the jobs with the given IDs, or that number of the oldest jobs. Prints the counts if a request fails. */
+/**
+ * Redrives the jobs with the given IDs, or that number of the oldest jobs. Prints the counts if a request fails. Ctrl-C
+ * stops it after the request in flight, so that the counts are exact.
+ */
 async function redriveWithProgress(queue: Queue<Buffer>, selection: readonly string[] | number): Promise<number> {
   const total = typeof selection === 'number' ? selection : selection.length;
   const status = new StatusLine();
   let redriven = 0;
+  const stop = new AbortController();
+  using _ = onStopSignal(() => stop.abort());
   for (let start = 0; start < total; start += jobsPerRedrive) {
     const end = Math.min(total, start + jobsPerRedrive);
     const batch = typeof selection === 'number' ? { max: end - start } : { ids: selection.slice(start, end) };
     const progress = `Moved ${redriven} of ${counted(total, 'dead job')}`;
+    if (stop.signal.aborted) {
+      status.clear();
+      throw new Error(`interrupted. ${progress}: ${total - start} remaining`);
+    }
     status.show(progress);
     try {
       redriven += await queue.redrive(batch);

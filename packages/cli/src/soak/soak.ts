@@ -156,6 +156,7 @@ export class Soak {
         this.#onProgress('writes', target.partition);
         await sleep(sendIntervalMs);
       } while (!stop.aborted);
+      this.#pauses.writes.onFinished(target.partition);
     });
   }
 
@@ -168,6 +169,7 @@ export class Soak {
         this.#onProgress('transactions', 0);
         await sleep(sendIntervalMs);
       }
+      this.#pauses.transactions.onFinished(0);
     });
   }
 
@@ -191,6 +193,7 @@ export class Soak {
         const source = must(this.#partitions[index]);
         if (await this.#audit(check, source, batch)) unfinished.delete(source);
         if (check === 'group') this.#onProgress('reads', index);
+        if (!unfinished.has(source)) this.#pauses.reads.onFinished(index);
         if (unfinished.size === 0) consumer.stop();
       };
       await consumer.runBatches(onBatch, { signal: abandon });
@@ -261,8 +264,10 @@ export class Soak {
     } catch (error) {
       // If closing the client fails too, `suppressed` is the original error.
       const { message } = toError((error as Partial<SuppressedError>).suppressed ?? error);
-      if (this.#lastErrors.get(activity) !== message) this.#options.onEvent({ event: 'error', activity, message });
-      this.#lastErrors.set(activity, message);
+      // A number, such as a producer epoch, can change with each retry.
+      const pattern = message.replaceAll(/\d+/g, '0');
+      if (this.#lastErrors.get(activity) !== pattern) this.#options.onEvent({ event: 'error', activity, message });
+      this.#lastErrors.set(activity, pattern);
       return false;
     }
   }

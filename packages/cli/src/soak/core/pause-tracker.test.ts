@@ -15,3 +15,12 @@ test('a pause that outlasts the other streams ends with them', () => {
   expect([pauses.onEnd(60_100), pauses.onEnd(60_200)]).toEqual([60_100, 0]);
   expect(pauses.totals).toEqual({ count: 1, longestMs: 60_100, totalMs: 60_100 });
 });
+
+test('the time after the last progress of a finished stream is no pause', () => {
+  const pauses = new PauseTracker(2, 0);
+  pauses.onFinished(0);
+  expect([pauses.onProgress(0, 100), pauses.onProgress(1, 900), pauses.onProgress(1, 1800)]).toEqual([0, 0, 0]);
+  expect(pauses.onProgress(1, 4800)).toBe(3000);
+  pauses.onFinished(1);
+  expect([pauses.pausedMs(60_000), pauses.onEnd(60_000), pauses.totals.count]).toEqual([0, 0, 1]);
+});

@@ -9,6 +9,8 @@ export interface PauseTotals {
 
 /** A shorter wait is ordinary latency. */
 const minPauseMs: Millis = 1000;
+/** The time of progress of a stream that has nothing left to do, and so cannot pause. */
+const finished: Millis = Infinity;
 
 export class PauseTracker {
   readonly #progressAt: Millis[];
@@ -35,14 +37,19 @@ export class PauseTracker {
   onProgress(stream: number, now: Millis): Millis {
     const pausedMs = this.pausedMs(now);
     if (pausedMs > 0) this.#pausedAt ??= Math.min(...this.#progressAt);
-    this.#progressAt[stream] = now;
+    if (this.#progressAt[stream] !== finished) this.#progressAt[stream] = now;
     return now - Math.min(...this.#progressAt) >= minPauseMs ? 0 : this.#endPause(pausedMs);
+  }
+
+  /** Stops tracking a stream. Call it after the stream's last progress. */
+  onFinished(stream: number): void {
+    this.#progressAt[stream] = finished;
   }
 
   /** Ends the current pause, because the streams have finished. Returns its duration, or 0. */
   onEnd(now: Millis): Millis {
     const pausedMs = this.pausedMs(now);
-    this.#progressAt.fill(now);
+    this.#progressAt.fill(finished);
     return this.#endPause(pausedMs);
   }
 
