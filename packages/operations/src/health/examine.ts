@@ -1,5 +1,6 @@
 /** Examines a cluster as a client does: the bootstrap servers first, and then every broker's advertised address. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { KafkaError, routeTo, type Cluster, type RequestTarget } from '@tidelog/client';
 import { addressText } from '@tidelog/base';
 import {
@@ -30,21 +31,54 @@ export const reportReuseMs: number = 500;
 
 type Query = (address: Address) => Promise<AddressReport>;
 
-/** Queries each address once, or twice to confirm a hanging transaction. `query` must not reject. */
+/**
+ * Queries each address once. The reports are not simultaneous, so it queries again to confirm a wrong advertised
+ * listener or a hanging transaction. `query` must not reject.
+ */
 export async function examineCluster(addresses: readonly Address[], query: Query): Promise<Examination> {
-  const first = await queryCluster(addresses, query);
-  if (!diagnose(first).some(({ cause }) => cause === 'hanging-transaction')) return first;
-  // The transaction may have ended between the leader's report and the coordinator's. Only a later report shows that.
-  await sleep(reportReuseMs);
-  const later = await queryCluster(addresses, query);
+  const queryAgain = async (): Promise<Examination> => {
+    await sleep(reportReuseMs);
+    return await queryCluster(addresses, query);
+  };
+  let examination = await queryCluster(addresses, query);
+  if (mayHaveJustStopped(examination)) examination = await queryAgain();
+  return mayHang(examination) ? confirmTransactions(examination, await queryAgain()) : examination;
+}
+
+/** A broker that has just stopped seems to run at another address, if the reports of its peers predate the stop. */
+function mayHaveJustStopped(examination: Examination): boolean {
+  const suspects = diagnose(examination).filter(({ cause }) => cause === 'advertised-listener');
+  return examination.brokers.some(
+    ({ id, probe }) => probe.kind !== 'timeout' && suspects.some(({ nodeId }) => nodeId === id),
+  );
+}
+
+function mayHang(examination: Examination): boolean {
+  const confirmedNodes = examination.reports.map(({ nodeId }) => nodeId);
+  return diagnose({ ...examination, confirmedNodes }).some(({ cause }) => cause === 'hanging-transaction');
+}
+
+/**
+ * Drops the transactions that ended between the leader's report and the coordinator's. While the metadata changes
+ * often, the nodes never report the same offset, so a node counts as current if it has caught up since.
+ */
+function confirmTransactions(first: Examination, later: Examination): Examination {
+  const laterReportOf = ({ nodeId }: NodeReport): NodeReport | undefined =>
+    later.reports.find((one) => one.nodeId === nodeId);
   const reports = first.reports.map((report) => {
-    const { heldPartitions: again } = later.reports.find(({ nodeId }) => nodeId === report.nodeId) ?? report;
+    const { heldPartitions: again } = laterReportOf(report) ?? report;
     const heldPartitions = report.heldPartitions.filter(({ partition, lastStableOffset }) =>
       again.some((one) => one.partition === partition && one.lastStableOffset === lastStableOffset),
     );
     return { ...report, heldPartitions };
   });
-  return { ...first, reports };
+  const newestOffset = Math.max(...reports.map(({ metadata }) => metadata.offset));
+  const confirmed = reports.filter((report) => {
+    const again = laterReportOf(report);
+    if (again === undefined || again.metadata.offset < newestOffset) return false;
+    return isDeepStrictEqual(again.transactionShards, report.transactionShards);
+  });
+  return { ...first, reports, confirmedNodes: confirmed.map(({ nodeId }) => nodeId) };
 }
 
 async function queryCluster(addresses: readonly Address[], query: Query): Promise<Examination> {

@@ -65,6 +65,27 @@ test("a transaction that commits between the leader's report and the others does
   expect(causes).not.toContain('hanging-transaction');
 });
 
+test.for([
+  ['all nodes keep up', 1, 'hanging-transaction'],
+  ['its leader does not catch up', 0, 'open-transaction'],
+] as const)('while the metadata changes and %s, a transaction without a coordinator is reported', async (row) => {
+  const [, leaderProgress, cause] = row;
+  const { ids, reportOf, leader } = await blocked();
+  const brokers = ids.map((id) => ({ id, address: { host: 'broker', port: id }, rack: null, isFenced: false }));
+  const start = leader.metadata.offset + 1000;
+  let changes = 0;
+  const query = async ({ port }: { port: number }): Promise<AddressReport> => {
+    changes++;
+    const offset = start + changes * (port === leader.nodeId ? leaderProgress : 1);
+    const actual = await reportOf(port);
+    const report = { ...actual, transactions: [], metadata: { ...actual.metadata, offset } };
+    return { probe: { kind: 'ok' }, clusterId: 'cluster', brokers, report };
+  };
+  const addresses = brokers.map(({ address }) => address);
+  const causes = diagnose(await examineCluster(addresses, query)).map((finding) => finding.cause);
+  expect(causes.filter((one) => one.endsWith('-transaction'))).toEqual([cause]);
+});
+
 test('a young transaction is not blamed while the marker of an older one waits for a follower', async () => {
   const { cluster, followerId, reportOf, begin, commit, leader } = await blocked();
   const {

@@ -84,8 +84,10 @@ function orphanFinding(held: readonly Blockage[], examination: Examination): Fin
   const hasReported = (id: number): boolean =>
     reports.some(({ nodeId, transactions }) => nodeId === id && transactions.length < maxReportedItems);
   const loaded = new Set(reports.flatMap(({ transactionShards }) => transactionShards?.loaded ?? []));
+  const isCurrent = ({ nodeId, metadata }: NodeReport): boolean =>
+    metadata.offset === newest.metadata.offset || examination.confirmedNodes?.includes(nodeId) === true;
   const isComplete =
-    reports.every(({ metadata }) => metadata.offset === newest.metadata.offset) &&
+    reports.every(isCurrent) &&
     newest.brokers.every(({ id, isFenced }) => isFenced || hasReported(id)) &&
     loaded.size === Math.max(...reports.map(({ transactionShards }) => transactionShards?.total ?? -1));
   const { producerId, heldMs } = held[0];

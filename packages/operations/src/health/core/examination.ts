@@ -25,6 +25,8 @@ export interface Examination {
   /** The brokers that the observer probed. Empty if the observer is a node that diagnoses only its own report. */
   readonly brokers: readonly ExaminedBroker[];
   readonly reports: readonly NodeReport[];
+  /** The nodes whose reports still held in a later query, when they had reached the newest metadata of `reports`. */
+  readonly confirmedNodes?: readonly number[] | undefined;
   /** The partition states from a Metadata response, which are used if there is no report. */
   readonly partitions?: PartitionSummary | undefined;
   /** Absent if the active controller has not returned it, and for a node that diagnoses only its own report. */
