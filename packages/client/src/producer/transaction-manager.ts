@@ -87,6 +87,8 @@ export class TransactionManager {
   #identity: ProducerIdAndEpoch | undefined;
   /** When the coordinator last confirmed the ID. This is wall-clock time, because the machine may sleep. */
   #confirmedAt: Millis | undefined;
+  /** The wall-clock time at which the current transaction began. */
+  #begunAt: Millis = 0;
   #keepingAlive: Promise<void> | undefined;
   /** The producer remembers that it was fenced, because the coordinator forgets that when the ID expires. */
   #fenced: KafkaError | undefined;
@@ -126,6 +128,7 @@ export class TransactionManager {
 
   /** Returns the producer ID and epoch for the next transaction. The first call fences older producers with this ID. */
   begin(): Promise<ProducerIdAndEpoch> {
+    this.#begunAt = this.#cluster.world.clock.wall();
     const identity = this.#keepingAlive?.then(() => this.#confirmedIdentity()) ?? this.#confirmedIdentity();
     return this.#monitor('begin', identity);
   }
@@ -202,7 +205,7 @@ export class TransactionManager {
       await this.#monitor(outcome, this.#end(identity, committed, { signal, onRetry }));
     } catch (error) {
       if (!committed) throw error;
-      if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#timedOut(error);
+      if (error instanceof KafkaError && error.code === 'INVALID_TXN_STATE') throw this.#aborted(error);
       // The commit has certainly failed only if the first attempt was rejected. If a retry was rejected, an earlier
       // attempt may have committed, so the outcome is unknown. The same holds if the producer was closed meanwhile.
       const isInterrupted = !wasClosed && hasCode(error, 'CLOSED');
@@ -228,18 +231,21 @@ export class TransactionManager {
   }
 
   /**
-   * Converts INVALID_PRODUCER_EPOCH to a transaction timeout error. Once fencing has been ruled out, a timeout is the
-   * only possible cause of that code.
+   * Converts INVALID_PRODUCER_EPOCH to an abortable error. Once fencing has been ruled out, that code means that the
+   * coordinator has aborted the transaction.
    */
   translateError(error: unknown): unknown {
-    return error instanceof KafkaError && error.code === 'INVALID_PRODUCER_EPOCH' ? this.#timedOut(error) : error;
+    return error instanceof KafkaError && error.code === 'INVALID_PRODUCER_EPOCH' ? this.#aborted(error) : error;
   }
 
-  #timedOut(cause: KafkaError): KafkaError {
-    const text = `The transaction of ${this.id} was aborted because it exceeded its timeout of ${this.#timeoutMs} ms`;
-    return new KafkaError('TRANSACTION_ABORTABLE', `${text}. Shorten the transaction or raise transactionTimeoutMs`, {
-      cause,
-    });
+  #aborted(cause: KafkaError): KafkaError {
+    const elapsedMs = this.#cluster.world.clock.wall() - this.#begunAt;
+    const timeout = `its timeout of ${this.#timeoutMs} ms`;
+    const reason =
+      elapsedMs >= this.#timeoutMs
+        ? `because it exceeded ${timeout}. Shorten the transaction or raise transactionTimeoutMs`
+        : `before ${timeout}, for example because a broker lost state or its clock jumped. Retry the transaction`;
+    return new KafkaError('TRANSACTION_ABORTABLE', `The transaction of ${this.id} was aborted ${reason}`, { cause });
   }
 
   async #endUnresolved(identity: ProducerIdAndEpoch): Promise<void> {

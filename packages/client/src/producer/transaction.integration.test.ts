@@ -366,7 +366,19 @@ test('a transaction that exceeds its timeout fails with TRANSACTION_ABORTABLE', 
     await expect.poll(isOver, { timeout: 30_000 }).toBe(true);
   });
   await expect(slow).rejects.toMatchObject({ code: 'TRANSACTION_ABORTABLE', abortable: true });
+  await expect(slow).rejects.toThrow('because it exceeded its timeout of 200 ms');
   await expectIn(kafka, 'slow', []);
+});
+
+test('a transaction that the coordinator aborts early does not report a timeout', async () => {
+  await using kafka = new Kafka(servers.bootstrap);
+  await kafka.admin.createTopics({ early: {} });
+  const producer = kafka.producer({ transactionalId: 'early', transactionTimeoutMs: 900_000 });
+  using _ = servers.intercept({ api: 'EndTxn', times: 1, error: 'INVALID_TXN_STATE' });
+  await expect(producer.transaction((transaction) => transaction.send('early', { value: 'a' }))).rejects.toMatchObject({
+    code: 'TRANSACTION_ABORTABLE',
+    message: expect.stringContaining('was aborted before its timeout of 900000 ms'),
+  });
 });
 
 test('a producer can start a new transaction after the previous one timed out', async () => {
