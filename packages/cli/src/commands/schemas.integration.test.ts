@@ -382,3 +382,13 @@ describe('copy', () => {
     expect([await modes(), (await contents(target, 'modes')).length]).toEqual([none, 3]);
   });
 });
+
+test('schemas delete removes only the given version, and nothing for version 0', async () => {
+  await registry.setConfig('versions', { compatibility: 'NONE' });
+  for (const type of ['int', 'long', 'double']) await registry.register('versions', record('Total', { total: type }));
+  expect((await run('schemas delete versions 0')).stderr).not.toBe('');
+  expect((await run('schemas delete versions 2 --permanent')).stderr).not.toBe('');
+  expect(await registry.listVersions('versions')).toEqual([1, 2, 3]);
+  await output('schemas delete versions 2');
+  expect(await registry.listVersions('versions')).toEqual([1, 3]);
+});

@@ -39,3 +39,33 @@ test('frees the memory of removed IDs, whatever their sizes', () => {
   }
   expect(table.allocatedBytes).toBeLessThan(600_000);
 });
+
+test('a compacted table has every field of every job, and the same order in each list', () => {
+  const random = new SeededRandom(2);
+  const table = new JobTable(7);
+  const limits = { stateOffset: 2 ** 40, attempt: 2 ** 31, interruptions: 128, priority: 8, sizeBits: 32 };
+  const fields = Object.keys(limits) as (keyof typeof limits)[];
+  const ids = Array.from({ length: 3000 }, (_, index) => Buffer.from(String(index).padEnd(index % 256, 'x')));
+  for (const [index, id] of ids.entries()) {
+    const row = table.insert(rangeOf(id), 2 ** 40 + index, random.below(16), random.below(50));
+    for (const field of fields) table[field].set(row, Math.floor(random.next() * limits[field]));
+  }
+  const removed = ids.filter(() => random.next() < 0.8);
+  for (const id of removed) table.remove(table.find(id));
+  const drain = (jobs: JobTable): unknown[] => {
+    const drained = [];
+    for (let list = 0; list < 16; list++) {
+      for (let row = jobs.first(list); row !== 0; row = jobs.first(list)) {
+        const id = jobs.idOf(row, Buffer.alloc(0));
+        const values = fields.map((field) => jobs[field].get(row));
+        drained.push([String(id), jobs.find(id) === row, list, jobs.offsetOf(row), jobs.timeOf(row), ...values]);
+        jobs.remove(row);
+      }
+    }
+    return drained;
+  };
+
+  const compacted = table.compacted();
+  expect([compacted.lastRow, compacted.usedBytes]).toEqual([ids.length - removed.length, table.usedBytes]);
+  expect(drain(compacted)).toEqual(drain(table));
+});

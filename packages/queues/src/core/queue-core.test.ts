@@ -120,6 +120,57 @@ test('the memory of a burst is freed although some jobs stay, even during a scan
   expect([scan.next().value, queue.fetch()]).toMatchObject([[before], [{ offset: 0 }]]);
 });
 
+/** Adds enough jobs that canceling them compacts the table. Call it first, so that later jobs get new rows. */
+function addBurst(queue: Scenario): () => void {
+  const ids = Array.from({ length: 4200 }, (_, index) => `burst ${index}`);
+  queue.decide((decision) => {
+    for (const id of ids) queue.core.add(jobOf(id), decision);
+    for (const id of ids) queue.core.reschedule(Buffer.from(id), 2 ** 40, decision);
+  });
+  return () => queue.decide((decision) => ids.map((id) => queue.core.cancel(Buffer.from(id), decision)));
+}
+
+test('a compaction of the table keeps the state, attempts and interruptions of each job', () => {
+  const queue = new Scenario();
+  const cancelBurst = addBurst(queue);
+  queue.decide((decision) => queue.core.retention.set('completed', { count: 9, ageMs: -1 }, decision));
+  const outcomes = { dead: JobOutcome.DEAD, completed: JobOutcome.COMPLETE, retried: JobOutcome.RETRY };
+  for (const [id, outcome] of Object.entries(outcomes)) {
+    queue.replace(id);
+    queue.finish(outcome, { delayMs: 3_600_000 });
+  }
+  queue.replace('interrupted');
+  queue.fetch();
+  queue.wait(lockMs);
+  const jobs = () => [...Object.keys(outcomes), 'interrupted'].map((id) => queue.get(id));
+  const before = jobs();
+  expect(before).toMatchObject([{ state: 'dead' }, { state: 'completed' }, { attempt: 2 }, { interruptions: 1 }]);
+  cancelBurst();
+  expect(queue.core.allocatedBytes).toBeLessThan(100_000);
+  expect(jobs()).toEqual(before);
+});
+
+test('the outcome of a run reaches its job although a burst was removed meanwhile', () => {
+  const queue = new Scenario();
+  const cancelBurst = addBurst(queue);
+  for (const id of ['running', 'next']) queue.replace(id);
+  const { token } = must(queue.fetch({ maxJobs: 1 })[0]);
+  cancelBurst();
+  queue.fetch({ maxJobs: 0, held: [token], outcomes: [{ token, outcome: JobOutcome.DEAD }] });
+  expect([queue.get('running')?.state, queue.get('next')?.state]).toEqual(['dead', 'waiting']);
+});
+
+test('an expired lock does not pass to the job that gets its row after a compaction', () => {
+  const queue = new Scenario('expired');
+  const { token } = must(queue.fetch()[0]);
+  queue.wait(lockMs);
+  queue.decide((decision) => queue.core.add(jobOf('other'), decision));
+  queue.decide((decision) => queue.core.reschedule(Buffer.from('other'), -1, decision));
+  addBurst(queue)();
+  queue.fetch({ maxJobs: 0, held: [token], outcomes: [{ token, outcome: JobOutcome.DEAD }] });
+  expect(queue.get('other')?.state).toBe('waiting');
+});
+
 test('locks and workers stay within their limit, and idle workers do not use it up', () => {
   const queue = new Scenario(...Array.from({ length: 100 }, (_, index) => String(index)));
   queue.maxLocks = 32;
