@@ -18,9 +18,10 @@ import { numbersBy, numbersIn, SteadyWriter } from '../support/steady-writer.ts'
 
 /** The commit that added the first format fixture, and so froze the formats. */
 const freezeQuery = ['log', '-1', '--format=%h', '--diff-filter=A', '--', 'packages/server/src/testdata/formats/1'];
-const from =
-  process.env['TIDELOG_UPGRADE_FROM'] ??
-  execFileSync('git', freezeQuery, { cwd: repositoryRoot, encoding: 'utf8' }).trim();
+const frozen = execFileSync('git', freezeQuery, { cwd: repositoryRoot, encoding: 'utf8' }).trim();
+/** The last commit before the upgrade steps of CHANGELOG.md. */
+const previous = '6179bb4c';
+const starts = process.env['TIDELOG_UPGRADE_FROM']?.split(',') ?? [frozen, previous];
 const partitions = 6;
 const testMs = 3_600_000;
 const firstSegment = '00000000000000000000.log';
@@ -71,7 +72,7 @@ async function expectDiagnosis(builds: readonly string[], bootstrap: string, exp
   }
 }
 
-test(`a rolling upgrade from ${from} and its rollback lose no records`, { timeout: testMs }, async () => {
+test.for(starts)('a rolling upgrade from %s and its rollback lose no records', { timeout: testMs }, async (from) => {
   using checkout = new Checkout(from);
   renameCause(checkout.path);
   using bucket = mkdtempDisposableSync(join(tmpdir(), 'tidelog-bucket-'));
