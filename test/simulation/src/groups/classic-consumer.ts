@@ -150,7 +150,7 @@ export class ClassicConsumer extends GroupConsumer {
     if (reply === undefined) return await this.#pause();
     if (reply.response.errorCode !== ErrorCode.NONE) return await this.#onError(reply.response.errorCode);
     // Do not count a successful heartbeat as proof of membership if the coordinator was still loading. As in Kafka, a
-    // loading coordinator accepts every heartbeat (seed 12011031).
+    // loading coordinator accepts every heartbeat.
     const wasCurrent = reply.wasCurrent && reply.wasLoaded;
     if (fencedBy !== undefined && wasCurrent)
       history.failFenced(member, 'sent a heartbeat that was accepted', fencedBy);

@@ -188,7 +188,7 @@ export class GroupWorkload {
     });
   }
 
-  /** Returns true if a drain has left too few brokers for the topic's raised replication factor (seed 2019892625). */
+  /** Returns true if a drain has left too few brokers for the topic's raised replication factor. */
   #lacksBrokers(): boolean {
     const { nodes, upNodes } = this.#cluster;
     const image = upNodes[0]?.node?.broker?.broker.replicas.image;

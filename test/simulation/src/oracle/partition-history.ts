@@ -65,7 +65,7 @@ export class PartitionHistory {
    * Returns true if an idempotent producer's record may have been deleted.
    *
    * If no client has seen the record's offset, the check assumes the lowest possible one. That is the first offset
-   * after the producer's earlier records that is not known to hold another record (seed 24002490).
+   * after the producer's earlier records that is not known to hold another record.
    */
   mayBeDeleted(value: string): boolean {
     return (this.#offsetOf.get(value) ?? this.#firstPossibleOffset(value)) < this.producerStateStart;
@@ -221,7 +221,7 @@ export class PartitionHistory {
     if (known === undefined) this.#offsetOf.set(value, offset);
     if (known === undefined || known === offset || sent?.idempotent !== true) return;
     // Allow the duplicate if the original was deleted. As in Kafka, a replica that was created after the deletion
-    // cannot detect the duplicate (seed 23005589).
+    // cannot detect the duplicate.
     if (Math.min(known, offset) < this.producerStateStart) return this.exempt('retry of a deleted batch');
     this.#fail('duplicate', `${value} is at ${known} and at ${offset}`);
   }

@@ -71,7 +71,7 @@ export class PartitionViews {
   /**
    * Returns the partitions that need an unclean election because their last leader lost its disk before any record was
    * committed. This can happen despite the limits on data loss, when a partition is created on brokers that are dead
-   * but not fenced yet (seed 25002620).
+   * but not fenced yet.
    */
   emptyWithoutLeader(): { readonly topic: string; readonly partitions: number[] }[] {
     return [...this.all()].flatMap(({ topicId, partition, isr, elr, lastKnown }) => {

@@ -161,7 +161,7 @@ export class ReplicationWatch {
 
   /**
    * Also counts the records that the previous process had synced and that are still in the log. After a crash, the
-   * recovery point starts at its last checkpoint (seed 891170934 with hosts).
+   * recovery point starts at its last checkpoint.
    */
   #recoveredEndOf(id: number, replica: Replica): number {
     const previous = this.#lastEnds.get(keyOf(replica, id, 'previous')) ?? 0;
@@ -198,7 +198,7 @@ export class ReplicationWatch {
     if (follower === undefined) return known ?? Infinity;
     // If the follower is already in a later leader epoch, use its log end offset instead of its synced offset.
     // Truncating for the new leader lowers the recovery point, so it no longer shows how much was synced at the time of
-    // the fetch (seed 25000505).
+    // the fetch.
     return follower.core.leaderEpoch > replica.core.leaderEpoch ? follower.logEndOffset : this.#promisedEndOf(follower);
   }
 
@@ -207,7 +207,7 @@ export class ReplicationWatch {
     const { nodes, scheduler } = this.#cluster;
     let leader = -1;
     const seen = new Map<number, number>();
-    // Keep the maximum, because a deposed leader has older follower offsets than its successor (seed 23004883).
+    // Keep the maximum, because a deposed leader has older follower offsets than its successor.
     const onEnd = (id: number, end: number): void => void seen.set(id, Math.max(end, seen.get(id) ?? 0));
     for (const { id, node } of nodes) {
       const replica = node?.broker?.broker.replicas.get(topic, partition);

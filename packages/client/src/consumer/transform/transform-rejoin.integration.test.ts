@@ -1,4 +1,4 @@
-/** A member loses and regains a partition while its TxnOffsetCommit is in flight (simulation seed 25002263). */
+/** A member loses and regains a partition while its TxnOffsetCommit is in flight. */
 import { createNodeWorld, silentLogger } from '@tidelog/base';
 import { pause } from '@tidelog/base/testing';
 import {

@@ -292,7 +292,6 @@ export async function commitPositions<M>(transform: Transform<M>): Promise<void>
  * The consumer may have lost the partition and regained it while an offset commit was in flight. The commit can still
  * succeed, because the coordinator may have treated this member as the owner throughout. The partition's new buffer may
  * then have loaded the offset from before the commit and would repeat or skip records, so reload its position.
- * Simulation seed 25002263 found this case.
  */
 function reloadIfRegained<M>({ cluster, runtime }: Transform<M>, { buffer, topicId, offset }: Position): void {
   const { name } = buffer.topic;

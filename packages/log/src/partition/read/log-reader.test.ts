@@ -3,8 +3,7 @@ import { ReadBufferPool } from '../../memory/read-buffer-pool.ts';
 import { LogFixture } from '../../testing/log-fixture.ts';
 
 test.each([
-  // Regression test for seed 12011500. The segment was deleted between two file reads, and the read wrongly skipped
-  // ahead to the first remaining records.
+  // If the segment is deleted between two file reads, the read must not skip ahead to the first remaining records.
   { what: 'a small read', maxBytes: 100 },
   { what: 'a large read', maxBytes: 100_000 },
 ])('$what is out of range if retention deletes its segment meanwhile', async ({ maxBytes }) => {

@@ -90,7 +90,7 @@ export class GroupHistory {
 
   /** Records a successful join. A static member replaces the previous member with its instance ID. */
   onJoined(member: GroupMember, { wasCurrent }: RequestInfo): void {
-    // As in Kafka, the coordinator deletes an empty group without offsets, and its epochs restart (seed 847117682).
+    // As in Kafka, the coordinator deletes an empty group without offsets, and its epochs restart.
     if (this.#offsets.isEmpty()) this.#fenced.forgetEpochs();
     if (this.#isMixed) this.#fenced.onJoined(member, this.#now());
     if (member.instanceId !== null && wasCurrent) this.#owners.onSucceeded(member);
@@ -152,7 +152,7 @@ export class GroupHistory {
       if (fencedBy !== undefined)
         this.#fenced.fail(sender, `committed offset ${offset} of partition ${partition}`, fencedBy);
       // Do not track a classic member's commit if the partition already has a new owner in a mixed group. As in Kafka,
-      // a cooperative member's last commit may overwrite a commit of that owner (seed 23004325).
+      // a cooperative member's last commit may overwrite a commit of that owner.
       const isLate = this.#isMixed && sender.isClassic && this.#fenced.isAssignedAfter(partition, attempt.since);
       if (isLate) this.#exempt('late offset commit');
       else this.#offsets.onAcknowledged(attempt);

@@ -39,7 +39,6 @@ export class BackupProgress {
       if (parsed?.kind === 'checkpoint' && content !== undefined) getOrCreate(this.#writers, parsed.time, () => node);
     });
     // Without a sample before the first checkpoint, its time would match a later moment after the clock jumped back.
-    // Seed 1402086899 found this case.
     this.poll();
   }
 
