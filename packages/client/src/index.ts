@@ -35,7 +35,6 @@ export { configSources } from './admin/configs.ts';
 export {
   flattenPartitions,
   nestPartitions,
-  partitionName,
   partitionsByTopic,
   topicPartitions,
   type PartitionValue,
@@ -50,3 +49,4 @@ export {
 export type { Coordinator } from './cluster/coordinators.ts';
 export { routeTo, type RequestTarget } from './cluster/target.ts';
 export type { RawAssignor, RawSubscription } from './consumer/core/assignors/assignor.ts';
+export { partitionName } from '@tidelog/base';

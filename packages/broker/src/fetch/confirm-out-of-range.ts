@@ -9,7 +9,7 @@
  * A follower does not know the current ISR, so it needs the confirmation of all replicas. It can also have missed a
  * reassignment, which does not always change the leader epoch, so the leader must confirm the assignment too.
  */
-import { zeroUuid, type Millis, type TopicPartition } from '@tidelog/base';
+import { latest, partitionName, zeroUuid, type Millis, type TopicPartition } from '@tidelog/base';
 import { Semaphore } from '@tidelog/log';
 import type { PeerConnection, PeerConnections, RequestContext } from '@tidelog/net';
 import { ErrorCode, IsolationLevel, ListOffsets, Metadata } from '@tidelog/protocol';
@@ -22,11 +22,8 @@ const totalTimeoutMs: Millis = 5000;
 /** Bounds the traffic that consumers can cause between brokers. */
 const maxConcurrentFetches = 4;
 const partitionsPerRequest = 1000;
-const latest = -1;
 /** With this replica ID, followers respond too, and `latest` is the log end offset. */
 const debugConsumer = -2;
-
-const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class OutOfRangeConfirmer {
   readonly #peers: PeerConnections;

@@ -3,7 +3,7 @@
  * timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload. Timestamps are searched in both tiers.
  * Consumers see offsets up to the high watermark or last stable offset, and replicas up to the log end offset.
  */
-import { DiskError } from '@tidelog/base';
+import { DiskError, earliest, latest } from '@tidelog/base';
 import type { PartitionLog } from '@tidelog/log';
 import { handler, type RequestContext } from '@tidelog/net';
 import {
@@ -35,8 +35,6 @@ type PartitionResult = ListOffsetsResponse['topics'][number]['partitions'][numbe
 
 export const listOffsets = handler(ListOffsets, [1, 11], handleListOffsets);
 
-const latest = -1;
-const earliest = -2;
 const maxTimestamp = -3;
 const earliestLocal = -4;
 const latestTiered = -5;

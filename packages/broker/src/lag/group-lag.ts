@@ -5,7 +5,7 @@
  * the bucket.
  */
 import type { Group, GroupCore, GroupOffsets } from '@tidelog/coordinator';
-import { logEvent, type Logger, type Millis, type Steps, type TopicPartition } from '@tidelog/base';
+import { logEvent, partitionName, type Logger, type Millis, type Steps, type TopicPartition } from '@tidelog/base';
 import type { Replicas } from '../replication/replicas.ts';
 import {
   assignedMemberOf,
@@ -13,7 +13,7 @@ import {
   type AssignedMember,
   type AssignedPartition,
 } from './assigned-members.ts';
-import { fetchEndOffsets, highWatermarks, leaderOf, partitionName, type EndOffsets } from './remote-end-offsets.ts';
+import { fetchEndOffsets, highWatermarks, leaderOf, type EndOffsets } from './remote-end-offsets.ts';
 import { skippedEvent } from './skipped-records.ts';
 import { TimeLags, type CommittedPosition, type TimeLagsDeps } from './time-lags.ts';
 

@@ -1,5 +1,5 @@
 /** Fetches the high watermarks and the epoch end offsets of partitions from their leader, in batched requests. */
-import type { Millis, TopicPartition } from '@tidelog/base';
+import { latest, partitionName, type Millis, type TopicPartition } from '@tidelog/base';
 import type { MetadataImage } from '@tidelog/metadata';
 import type { PeerConnection } from '@tidelog/net';
 import { ErrorCode, IsolationLevel, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
@@ -7,15 +7,12 @@ import { ErrorCode, IsolationLevel, ListOffsets, OffsetForLeaderEpoch } from '@t
 /** The timeout is short, so that an unresponsive broker does not stall a metrics scrape. */
 const timeoutMs: Millis = 1000;
 const partitionsPerRequest = 1000;
-const latest = -1;
 
 /** Offsets by `partitionName`. */
 export type EndOffsets = Map<string, number>;
 
 /** Sends one request to a leader, and adds the offsets that it returns without an error to `ends`. */
 type EndOffsetQuery<P> = (leader: PeerConnection, byTopic: Map<string, P[]>, ends: EndOffsets) => Promise<void>;
-
-export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export const leaderOf = ({ topics }: MetadataImage, { topic, partition }: TopicPartition): number =>
   topics.get(topic)?.partitions.get(partition)?.leader ?? -1;

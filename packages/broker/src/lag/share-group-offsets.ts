@@ -1,10 +1,10 @@
 /** Reads the start offsets and the lag (KIP-1226) of the share groups that this broker coordinates. */
 import type { GroupCoordinator, ShareStateClient } from '@tidelog/coordinator';
-import { must, type Millis, type TopicPartition, type Uuid } from '@tidelog/base';
+import { must, partitionName, type Millis, type TopicPartition, type Uuid } from '@tidelog/base';
 import type { PeerConnection, PeerConnections } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replicas } from '../replication/replicas.ts';
-import { epochEnds, fetchEndOffsets, highWatermarks, partitionName } from './remote-end-offsets.ts';
+import { epochEnds, fetchEndOffsets, highWatermarks } from './remote-end-offsets.ts';
 
 export interface SharePartitionOffset extends TopicPartition {
   readonly topicId: Uuid;

@@ -1,6 +1,6 @@
 /** Runs `tidelog cluster quorum recover` and explains its effects and the next steps. */
 import { parseVoters, splitList } from '@tidelog/config';
-import { addressText, counted, createNodeWorld, type TopicPartition } from '@tidelog/base';
+import { addressText, counted, createNodeWorld, partitionName, type TopicPartition } from '@tidelog/base';
 import { planQuorumRecovery, recoverQuorum, type KeptVoter, type QuorumRecoveryPlan } from '@tidelog/server';
 import { wholeNumber } from '../support/common-options.ts';
 import { readConfig } from '../node/node-config.ts';
@@ -70,7 +70,7 @@ function votersText({ voters }: QuorumRecoveryPlan): string {
 
 function printPartitions(title: string, partitions: readonly TopicPartition[]): void {
   if (partitions.length === 0) return;
-  console.log(`${title}: ${partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', ')}`);
+  console.log(`${title}: ${partitions.map(partitionName).join(', ')}`);
 }
 
 function nextSteps({ voters, lostVoters }: QuorumRecoveryPlan): string {

@@ -1,11 +1,11 @@
 /** Triggers preferred and unclean leader elections (KIP-460). */
-import type { TopicPartition } from '@tidelog/base';
+import { partitionName, type TopicPartition } from '@tidelog/base';
 import { ElectLeaders, ErrorCode } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
 import { throwIfError } from '../kafka-error.ts';
 import { asList, brokerTimeout, outcomeOf, unwrap, type AdminOptions } from './items.ts';
-import { partitionName, type PartitionsByTopic } from './partitions.ts';
+import type { PartitionsByTopic } from './partitions.ts';
 
 /**
  * `preferred` moves leadership back to the partition's first replica. `unclean` elects an out-of-sync replica for a

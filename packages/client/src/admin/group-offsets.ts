@@ -1,5 +1,5 @@
 /** Lists, alters and deletes the committed offsets of consumer groups. */
-import type { Uuid } from '@tidelog/base';
+import { partitionName, type Uuid } from '@tidelog/base';
 import { ErrorCode, OffsetCommit, OffsetDelete, OffsetFetch } from '@tidelog/protocol';
 import { checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -23,7 +23,6 @@ import {
   flattenPartitions,
   groupByTopic,
   nestPartitions,
-  partitionName,
   partitionResponses,
   topicPartitions,
   type ByPartition,

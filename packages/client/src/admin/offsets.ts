@@ -1,4 +1,5 @@
 /** Log offsets: looks them up (ListOffsets) and advances the log start offset (DeleteRecords). */
+import { partitionName } from '@tidelog/base';
 import { DeleteRecords, ErrorCode, ListOffsets } from '@tidelog/protocol';
 import { checkChoice, checkOptions } from '../check-options.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -10,7 +11,6 @@ import {
   asNested,
   groupByTopic,
   leaderOf,
-  partitionName,
   partitionResponses,
   type ByPartition,
   type PartitionValue,

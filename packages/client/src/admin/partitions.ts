@@ -1,5 +1,5 @@
 /** Converts between lists of partitions and the nested objects that `Admin` methods take and return. */
-import type { TopicPartition } from '@tidelog/base';
+import { partitionName, type TopicPartition } from '@tidelog/base';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import type { ItemResponse } from './items.ts';
 
@@ -14,9 +14,6 @@ export interface PartitionValue<T> extends TopicPartition {
   /** The value for this partition. */
   readonly value: T;
 }
-
-/** Returns a partition's name, such as `orders-0`. It is the partition's key in `ItemsFailedError.failures`. */
-export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /** Converts a list of partitions to `{ orders: { 0: value } }`. */
 export function nestPartitions<P extends TopicPartition, T>(

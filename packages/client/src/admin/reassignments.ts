@@ -1,4 +1,5 @@
 /** Starts, lists and cancels partition reassignments (KIP-455). */
+import { partitionName } from '@tidelog/base';
 import { AlterPartitionReassignments, ListPartitionReassignments } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
@@ -8,7 +9,6 @@ import { asVoid, brokerTimeout, outcomeOf, unwrap, type AdminOptions } from './i
 import {
   groupByTopic,
   nestPartitions,
-  partitionName,
   partitionResponses,
   type ByPartition,
   type PartitionsByTopic,

@@ -2,7 +2,7 @@
  * Inspects and aborts transactions (KIP-664). A transaction is hanging if it is open in a partition but unknown to its
  * coordinator. It blocks `read_committed` consumers of that partition until an operator aborts it.
  */
-import type { TopicPartition } from '@tidelog/base';
+import { partitionName, type TopicPartition } from '@tidelog/base';
 import {
   DescribeProducers,
   DescribeTransactions,
@@ -20,7 +20,6 @@ import {
   asNested,
   groupByTopic,
   leaderOf,
-  partitionName,
   partitionResponses,
   topicPartitions,
   type ByPartition,

@@ -6,11 +6,11 @@
  * an offset that kafkajs or an offset reset has committed. Any successor is one of the replicas, and knows of its own
  * election, so the consumer requests the metadata from each of them.
  */
-import { getOrCreate, zeroUuid, type TopicPartition } from '@tidelog/base';
+import { earliest, getOrCreate, zeroUuid, type TopicPartition } from '@tidelog/base';
 import { Metadata } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
-import { earliest, offsetLookups, type OffsetLookups } from './leader-lookups.ts';
+import { offsetLookups, type OffsetLookups } from './leader-lookups.ts';
 
 /** Serves the partitions of one fetch response. They share requests, but each waits only for its own replicas. */
 export class LeaderConfirmation {

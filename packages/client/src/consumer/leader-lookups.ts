@@ -1,13 +1,11 @@
 /** Combines the offset lookups that partitions start together into one request per leader. */
-import { getOrCreate, must, type TopicPartition } from '@tidelog/base';
+import { getOrCreate, must, partitionName, type TopicPartition } from '@tidelog/base';
 import { ErrorCode, IsolationLevel, ListOffsets, OffsetForLeaderEpoch } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { routeTo, type RequestTarget } from '../cluster/target.ts';
 import { brokerError } from '../kafka-error.ts';
 
-/** The special timestamps of ListOffsets. */
-export const earliest = -2;
-export const latest = -1;
+export { earliest, latest } from '@tidelog/base';
 
 interface Result extends TopicPartition {
   readonly errorCode: number;
@@ -40,7 +38,7 @@ class LeaderLookups<Query extends TopicPartition> {
   /** Makes one attempt, so that no partition blocks the others. A failure marks the topic's metadata as stale. */
   async find(query: Query): Promise<Result> {
     const { topic, partition } = query;
-    const name = nameOf(query);
+    const name = partitionName(query);
     const key = this.#cluster.metadata.image.leaderOf(topic, partition)?.nodeId ?? name;
     const leader = routeTo.leader(topic, partition);
     // A request can name a partition only once.
@@ -64,7 +62,7 @@ class LeaderLookups<Query extends TopicPartition> {
     const results = Promise.resolve().then(async () => {
       this.#unsent.delete(key);
       const all = await this.#send(leader, [...queries.values()]);
-      return new Map(all.map((result) => [nameOf(result), result]));
+      return new Map(all.map((result) => [partitionName(result), result]));
     });
     return { queries, results };
   }
@@ -103,8 +101,4 @@ export function epochLookups(cluster: Cluster): EpochLookups {
 
 function byTopic<Query extends TopicPartition>(queries: readonly Query[]): [string, Query[]][] {
   return [...Map.groupBy(queries, ({ topic }) => topic)];
-}
-
-function nameOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
 }

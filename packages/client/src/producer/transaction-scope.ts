@@ -3,7 +3,7 @@
  * required by clusters below transaction.version 2, including Apache Kafka before 4.0, because they write commit and
  * abort markers only to registered partitions.
  */
-import type { TopicPartition } from '@tidelog/base';
+import { partitionName, type TopicPartition } from '@tidelog/base';
 import { AddOffsetsToTxn, AddPartitionsToTxn, ErrorCode, isRetriable } from '@tidelog/protocol';
 import type { Cluster, RequestOptions } from '../cluster/cluster.ts';
 import { routeTo } from '../cluster/target.ts';
@@ -51,7 +51,7 @@ export class TransactionScope {
   }
 
   async #add({ producerId, epoch }: ProducerIdAndEpoch, wanted: readonly TopicPartition[]): Promise<void> {
-    const fresh = wanted.filter((one) => !this.#partitions.has(nameOf(one)));
+    const fresh = wanted.filter((one) => !this.#partitions.has(partitionName(one)));
     if (fresh.length === 0) return;
     const byTopic = Map.groupBy(fresh, ({ topic }) => topic);
     const request = {
@@ -76,8 +76,6 @@ export class TransactionScope {
     const code = codes.find((one) => one !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? codes[0];
     if (code !== undefined)
       throw brokerError(`Cannot add partitions to the transaction of ${this.#transactionalId}`, code);
-    for (const one of fresh) this.#partitions.add(nameOf(one));
+    for (const one of fresh) this.#partitions.add(partitionName(one));
   }
 }
-
-const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;

@@ -43,7 +43,7 @@ async function start({ stateReplicas }: { readonly stateReplicas: number }) {
   return { servers, producer, completed, coordinator, leader, third, [Symbol.asyncDispose]: close };
 }
 
-test('a transaction marker is redirected when an unresponsive leader is fenced (seed 25000028)', async () => {
+test('a transaction marker is redirected when an unresponsive leader is fenced', async () => {
   // Use one replica for `__transaction_state`. With more replicas, the commit would itself wait until the unresponsive
   // broker is fenced, and the test needs the markers to be sent before that.
   await using world = await start({ stateReplicas: 1 });

@@ -5,7 +5,7 @@
  *
  * Every topic exists and has two partitions. A group member is assigned partition 0 of `orders`.
  */
-import { Chunks, getOrCreate, must, randomUuid, silentLogger, type Uuid } from '@tidelog/base';
+import { Chunks, earliest, getOrCreate, must, randomUuid, silentLogger, type Uuid } from '@tidelog/base';
 import { pause } from '@tidelog/base/testing';
 import type { BoundHandler } from '@tidelog/net';
 import { startListener, until, world } from '@tidelog/net/testing';
@@ -35,7 +35,6 @@ import {
   type ResponseInputOf,
 } from '@tidelog/protocol';
 import { expect, onTestFinished } from 'vitest';
-import { earliest } from '../consumer/leader-lookups.ts';
 import { Kafka } from '../index.ts';
 
 /** For the tests of a package that may not import `@tidelog/protocol`. */

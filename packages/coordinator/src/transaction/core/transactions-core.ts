@@ -11,7 +11,15 @@
  * epochs. The coordinator then replaces each of them when its producer needs the next epoch.
  */
 import type { Settings } from '@tidelog/config';
-import { assert, must, type LogEvent, type Millis, type StateLimit, type TopicPartition } from '@tidelog/base';
+import {
+  assert,
+  must,
+  partitionName,
+  type LogEvent,
+  type Millis,
+  type StateLimit,
+  type TopicPartition,
+} from '@tidelog/base';
 import type { ExpiryClock } from '@tidelog/log';
 import { checkNameLength, ErrorCode } from '@tidelog/protocol';
 import { noCapacity } from '../../runtime/core/no-capacity.ts';
@@ -458,7 +466,7 @@ export class TransactionsCore implements ShardCore<TransactionInput, Transaction
 
   #abortIncluding(lost: readonly TopicPartition[], ctx: TransactionContext): void {
     if (lost.length === 0) return;
-    const keys = new Set(lost.map(({ topic, partition }) => `${topic}-${partition}`));
+    const keys = new Set(lost.map(partitionName));
     const includesLost = ({ partitions }: Transaction): boolean =>
       partitions.entries().some(([topic, indexes]) => indexes.some((index) => keys.has(`${topic}-${index}`)));
     this.#abortOngoing(includesLost, 'One of its partitions has lost records.', ctx);

@@ -1,5 +1,5 @@
 /** Describes the balancer's work and waits in the same words for `doctor` and the other commands. */
-import { bytesText, counted } from '@tidelog/base';
+import { bytesText, counted, partitionName } from '@tidelog/base';
 import { someOf } from '../../health/core/phrases.ts';
 import type { BalancerWait, BalancerWork } from '../../views/balancer.ts';
 
@@ -9,7 +9,7 @@ export function workText({ partitions, inProgress, bytes }: Omit<BalancerWork, '
 
 /** Returns the wait's message and its first partitions, without the command. */
 export function waitProblem({ message, partitions, partitionCount }: BalancerWait): string {
-  const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`);
+  const names = partitions.map(partitionName);
   return names.length === 0 ? message : `${message} Affected: ${someOf(names, partitionCount)}.`;
 }
 
