@@ -87,13 +87,18 @@ export function createAdmin(settings: ClientSettings): Admin {
   const logger = settings.logger.namespace('Admin');
   const events = new Events<AdminPayloads>(adminEvents, logger);
   const link = new ClientHandle({ ...settings, logger }, [networkListener('admin', events, settings.config.clientId)]);
-  const open: OpenClient = () => link.connect();
+  let calls = 0;
+  const open: OpenClient = () => {
+    calls++;
+    return link.connect();
+  };
   return {
     async connect() {
-      await open();
+      await link.connect();
       events.emit('admin.connect', null);
     },
     async disconnect() {
+      calls = 0;
       await link.disconnect();
       events.emit('admin.disconnect', null);
     },
@@ -111,7 +116,7 @@ export function createAdmin(settings: ClientSettings): Admin {
     describeGroups: async (groupIds) => await describeGroups(await open(), groupIds),
     deleteGroups: async (groupIds) => await deleteGroups(await open(), groupIds),
     ...withNormalizedRequests(topicAdmin(open)),
-    ...withNormalizedRequests(offsetAdmin(open)),
+    ...withNormalizedRequests(offsetAdmin(open, () => calls > 0)),
     ...withNormalizedRequests(configAdmin(open)),
     ...aclAdmin(open),
     ...withNormalizedRequests(reassignmentAdmin(open)),

@@ -36,6 +36,20 @@ test('deleteTopicRecords deletes nothing if a partition is missing, and reports 
   await admin.disconnect();
 });
 
+test("deleteTopicRecords of a missing topic throws kafkajs's error classes", async () => {
+  const retry = { retries: 1 };
+  const admin = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING, retry }).admin();
+  const request = { topic: 'missing', partitions: [{ partition: 0, offset: '1' }] };
+  await admin.connect();
+  await expect(admin.deleteTopicRecords(request)).rejects.toMatchObject({
+    name: 'KafkaJSTopicMetadataNotLoaded',
+    topic: 'missing',
+  });
+  await admin.listTopics();
+  await expect(admin.deleteTopicRecords(request)).rejects.toMatchObject({ name: 'KafkaJSNumberOfRetriesExceeded' });
+  await admin.disconnect();
+});
+
 test('fetchOffsets with resolveOffsets commits the end offset for a group without offsets', async () => {
   const kafka = new Kafka({ brokers: servers.bootstrapBrokers, logLevel: logLevel.NOTHING });
   const admin = kafka.admin();

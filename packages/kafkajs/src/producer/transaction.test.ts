@@ -24,6 +24,15 @@ test.each(['commit', 'abort'] as const)('%s resolves when the coordinator has en
   expect(broker.commits.get('orders-1')?.metadata).toBe(end === 'commit' ? 'note' : undefined);
 });
 
+test.each(['send', 'sendBatch', 'sendOffsets'] as const)(
+  '%s rejects after the end, whatever its argument',
+  async (name) => {
+    const { transaction } = await begin();
+    await transaction.abort();
+    await expect(transaction[name](undefined as never)).rejects.toMatchObject({ name: 'KafkaJSNonRetriableError' });
+  },
+);
+
 test('a commit includes a send that still waits for its metadata', async () => {
   const { broker, transaction } = await begin();
   void broker.delayNext(Metadata);

@@ -109,30 +109,31 @@ function adapt(transaction: ClientTransaction, { kafka, send, end, isEnding }: A
   // Track the pending sends here, so that `commit` can wait for them. The underlying client's transaction cannot do
   // that, because it does not know about a send that is still waiting for topic metadata.
   const sending = new Set<Promise<unknown>>();
-  const sendBatch = (batch: ProducerBatch): Promise<RecordMetadata[]> =>
-    whileActive(() => {
-      const sent = send(transaction, batch);
-      sending.add(sent);
-      return sent.finally(() => sending.delete(sent));
+  const track = (batch: ProducerBatch): Promise<RecordMetadata[]> => {
+    const sent = send(transaction, batch);
+    sending.add(sent);
+    return sent.finally(() => sending.delete(sent));
+  };
+  const sendRecord = ({ topic, messages, compression }: ProducerRecord): Promise<RecordMetadata[]> =>
+    track({ topicMessages: [{ topic, messages }], compression });
+  const sendOffsets: Transaction['sendOffsets'] = ({ consumerGroupId: groupId, topics }) => {
+    const offsets = topics.flatMap(({ topic, partitions }) => {
+      return partitions.map(({ partition, offset, metadata }) => ({
+        topic,
+        partition: partitionIn(partition),
+        offset: offsetIn(offset),
+        metadata: metadata ?? undefined,
+      }));
     });
+    return transaction.commitOffsetsWith(groupId, offsets, (commit) =>
+      commitAsOwner(kafka, { groupId, partitions: offsets }, commit),
+    );
+  };
+  // As in kafkajs, an ended transaction rejects a call before its arguments are read.
   return {
-    send: ({ topic, messages, compression }) => sendBatch({ topicMessages: [{ topic, messages }], compression }),
-    sendBatch,
-    sendOffsets: async ({ consumerGroupId: groupId, topics }) => {
-      const offsets = topics.flatMap(({ topic, partitions }) => {
-        return partitions.map(({ partition, offset, metadata }) => ({
-          topic,
-          partition: partitionIn(partition),
-          offset: offsetIn(offset),
-          metadata: metadata ?? undefined,
-        }));
-      });
-      await whileActive(() =>
-        transaction.commitOffsetsWith(groupId, offsets, (commit) =>
-          commitAsOwner(kafka, { groupId, partitions: offsets }, commit),
-        ),
-      );
-    },
+    send: (record) => whileActive(() => sendRecord(record)),
+    sendBatch: (batch) => whileActive(() => track(batch)),
+    sendOffsets: (offsets) => whileActive(() => sendOffsets(offsets)),
     commit: () => whileActive(() => end(Promise.all(sending))),
     abort: async () => {
       // `disconnect` has aborted the transaction. A rejection would hide the error that the application is handling.
