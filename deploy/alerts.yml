@@ -102,7 +102,7 @@ groups:
         annotations:
           summary: A disk is nearly full, and its node rejects writes to it
           description: Run "tidelog doctor", which names the disk and its largest topics.
-          runbook_url: docs/operate/troubleshooting.md#disk-full
+          runbook_url: docs/operate/troubleshooting-storage.md#disk-full
       - alert: TidelogClientsRejected
         expr: >-
           group by (kafka_cluster) (cluster:tidelog_findings{job="tidelog",cause=~"advertised-listener|certificate-expired|descriptors-exhausted|identity-provider|limit-reached"} > 0)
@@ -144,7 +144,7 @@ groups:
           summary: The cluster cannot write to its bucket, so new records are neither tiered nor backed up
           description: Run "tidelog doctor" for the error and the backup checkpoint. Watch the free disk space until uploads resume.
           causes: *causes
-          runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
+          runbook_url: docs/operate/troubleshooting-storage.md#bucket-unavailable-or-access-denied
       # increase() misses an event before the first scrape or during a gap, so the rule also compares with the last known value.
       - alert: TidelogUncleanElection
         expr: >-
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: Retention deleted records that a group in retention.waits.for.groups had not read
           description: Let the group catch up or raise retention.waits.max.bytes. The broker log names the topic and the group.
-          runbook_url: docs/operate/troubleshooting.md#unread-records-deleted
+          runbook_url: docs/operate/troubleshooting-clients.md#unread-records-deleted
 
       - alert: TidelogNodeDown
         expr: >-
@@ -264,7 +264,7 @@ groups:
           summary: The backup or the upload of segments lags
           description: Run "tidelog backup status" for the backup checkpoint and the upload lag of each broker.
           causes: *causes
-          runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
+          runbook_url: docs/operate/troubleshooting-storage.md#bucket-unavailable-or-access-denied
       # A pass of the garbage collector continues after a failed deletion, so the next error can be an hour later.
       - alert: TidelogBucketCleanupErrors
         expr: >-
@@ -275,7 +275,7 @@ groups:
         annotations:
           summary: The garbage collector keeps failing, so the bucket grows and keeps deleted records
           description: The log of the active controller names the object and the error.
-          runbook_url: docs/operate/troubleshooting.md#bucket-unavailable-or-access-denied
+          runbook_url: docs/operate/troubleshooting-storage.md#bucket-unavailable-or-access-denied
       # The errors must last for ten minutes, so that a deploy that fences the previous instances raises nothing.
       # The second condition finds infrequent writers: writes were rejected in each of three consecutive hours.
       - alert: TidelogRequestsRejected
@@ -289,7 +289,7 @@ groups:
         annotations:
           summary: 'Requests keep failing with {{ $labels.error }}'
           description: Run "tidelog doctor" or search the broker log for the error. Both name the client and the resource.
-          runbook_url: docs/operate/troubleshooting.md#rejected-requests
+          runbook_url: docs/operate/troubleshooting-clients.md#rejected-requests
       - alert: TidelogConsumersStalled
         expr: >-
           group by (kafka_cluster) (
@@ -302,7 +302,7 @@ groups:
           summary: Consumers commit no progress, keep rebalancing or wait for an open transaction
           description: Run "tidelog doctor", which names the group and the member, or the transaction.
           causes: *causes
-          runbook_url: docs/operate/troubleshooting.md#lagging-consumer-group
+          runbook_url: docs/operate/troubleshooting-clients.md#lagging-consumer-group
       # The series is absent while the group moves to another coordinator. That must not resolve the alert.
       - alert: TidelogConsumerLagHigh
         expr: >-
@@ -319,7 +319,7 @@ groups:
         annotations:
           summary: 'Group {{ $labels.group }} lags by {{ $value | humanizeDuration }} on topic {{ $labels.topic }}'
           description: Run "tidelog doctor", which reports whether its consumers are slow, stuck or absent.
-          runbook_url: docs/operate/troubleshooting.md#lagging-consumer-group
+          runbook_url: docs/operate/troubleshooting-clients.md#lagging-consumer-group
       # This is a warning because an abandoned group misses records too, until its offsets expire.
       - alert: TidelogGroupMissedRecords
         expr: >-
@@ -333,7 +333,7 @@ groups:
         annotations:
           summary: 'Records of topic {{ $labels.topic }} were deleted before {{ with $labels.group }}group {{ . }}{{ else }}a consumer{{ end }} had read them'
           description: The broker log has the offsets. If the group needs every record, raise the retention.
-          runbook_url: docs/operate/troubleshooting.md#unread-records-deleted
+          runbook_url: docs/operate/troubleshooting-clients.md#unread-records-deleted
       - alert: TidelogQueueStalled
         expr: >-
           cluster:tidelog_findings{job="tidelog",cause=~"queue-overdue|dead-letters-failing|share-partition-paused"} > 0
@@ -344,7 +344,7 @@ groups:
         annotations:
           summary: 'A job queue or share group is stalled: {{ or $labels.cause "too many waiting records" }}{{ with $labels.group }} in group {{ . }}{{ end }}'
           description: Run "tidelog doctor" and "tidelog queues list".
-          runbook_url: docs/operate/troubleshooting.md#stalled-queue-or-dead-letters
+          runbook_url: docs/operate/troubleshooting-clients.md#stalled-queue-or-dead-letters
       # A partition with records counts unless its end offset is known to be unchanged, so a new topic counts too.
       - alert: TidelogDeadLetters
         expr: >-
@@ -361,7 +361,7 @@ groups:
         annotations:
           summary: '{{ with $labels.queue }}Job queue {{ . }} has dead jobs{{ end }}{{ with $labels.topic }}New dead letters are in topic {{ . }}{{ end }}'
           description: The errors are in "tidelog queues jobs --state dead", or in the __dlq.errors headers of each record.
-          runbook_url: docs/operate/troubleshooting.md#stalled-queue-or-dead-letters
+          runbook_url: docs/operate/troubleshooting-clients.md#stalled-queue-or-dead-letters
       - alert: TidelogSchemaRegistryFailing
         expr: >-
           group by (kafka_cluster, instance) (
@@ -375,7 +375,7 @@ groups:
         annotations:
           summary: 'The schema registry on {{ $labels.instance }} is unavailable or has returned status 500'
           description: The response or the broker log gives the cause.
-          runbook_url: docs/operate/troubleshooting.md#schema-registry-unavailable
+          runbook_url: docs/operate/troubleshooting-clients.md#schema-registry-unavailable
       - alert: TidelogDiskSpaceLow
         expr: >-
           tidelog_log_directory_free_bytes{job="tidelog"} / tidelog_log_directory_size_bytes{job="tidelog"} < 0.1
@@ -385,7 +385,7 @@ groups:
         annotations:
           summary: '{{ $labels.path }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free space'
           description: Run "tidelog doctor", which names the largest topics on that disk.
-          runbook_url: docs/operate/troubleshooting.md#disk-full
+          runbook_url: docs/operate/troubleshooting-storage.md#disk-full
       - alert: TidelogCapacityLow
         expr: >-
           group by (kafka_cluster, instance, cause) (

@@ -31,7 +31,7 @@ image:
 # The number of nodes. Each one is a broker.
 replicas: 3
 # How many of the nodes are also controllers: 3, 5 or 7. The default is 3, or 1 for a single node.
-# Only a single node can change this number; see "Growing from one node to three" in README.md.
+# Only a single node can change this number; see "Growing from one node to three" in docs/scaling.md.
 controllers: null
 # By default, the ID is derived from the namespace and the release name. Cannot be changed after the installation.
 clusterId: ''
@@ -53,7 +53,7 @@ rbac:
   # Creates the updater's Role and, with rackAwareness, a ClusterRole to read Kubernetes nodes. If false, provide your own.
   create: true
 
-# The volume of each node. To change the size, see "Enlarging volumes" in README.md.
+# The volume of each node. To change the size, see "Enlarging volumes" in docs/scaling.md.
 storage:
   size: 20Gi
   # By default, the cluster's default storage class is used. '-' selects volumes without a class.
@@ -112,7 +112,7 @@ sasl:
   secretName: ''
   # The user in that secret as which the nodes authenticate to each other.
   nodeUser: tidelog
-  # A second user with the nodes' permissions; see "Rotating the nodes' password" in README.md.
+  # A second user with the nodes' permissions; see "Rotating the nodes' password" in docs/security.md.
   standbyNodeUser: ''
   # The nodes use the first mechanism.
   mechanisms: [SCRAM-SHA-512]
@@ -196,7 +196,7 @@ upgradeCheck:
     limits:
       memory: 512Mi
 
-# The Deployment that replaces outdated pods in a safe order; see "Upgrades" in README.md.
+# The Deployment that replaces outdated pods in a safe order; see "Upgrades" in docs/upgrades.md.
 updater:
   # Requires the permission to create a Role. A single node has no updater.
   enabled: true
@@ -210,7 +210,7 @@ updater:
 
 diagnosticMode:
   # Starts the pods with their volumes, settings and secrets, but without the nodes, for offline commands such as
-  # "tidelog cluster quorum recover". The pods stay unready. See "Lost majority" in README.md.
+  # "tidelog cluster quorum recover". The pods stay unready. See "Lost majority" in docs/recovery.md.
   enabled: false
 
 pdb:

@@ -46,7 +46,8 @@ export class TopicStore implements RegistryStore {
   #listener: (record: RegistryRecord) => void = () => undefined;
   #table: Table<string, string> | undefined;
   #isOpen = false;
-  #problem = 'it is still loading. If that persists, see docs/operate/troubleshooting.md#schema-registry-unavailable';
+  #problem =
+    'it is still loading. If that persists, see docs/operate/troubleshooting-clients.md#schema-registry-unavailable';
 
   constructor(options: TopicStoreOptions) {
     const { idFloor: _, ...client } = options;

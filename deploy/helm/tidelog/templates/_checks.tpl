@@ -18,7 +18,7 @@ Kubernetes rejects is partly applied. An upgrade that fails here changes nothing
 {{- end }}
 {{- $oldControllers := dig "metadata" "annotations" "tidelog/controllers" $controllers ($template | default $second) }}
 {{- if ne $oldControllers $controllers }}
-{{- $fix := ternary "follow \"Growing from one node to three\" in the chart's README" "the quorum is static" (eq $oldControllers "1") }}
+{{- $fix := ternary "follow \"Growing from one node to three\" in the chart's docs/scaling.md" "the quorum is static" (eq $oldControllers "1") }}
 {{- fail (printf "cannot change the number of controllers from %s to %s: %s" $oldControllers $controllers $fix) }}
 {{- end }}
 
@@ -26,7 +26,7 @@ Kubernetes rejects is partly applied. An upgrade that fails here changes nothing
 {{- /* Kubernetes normalizes the size in the spec, for example from 1024Mi to 1Gi. */}}
 {{- $oldSize := dig "metadata" "annotations" "tidelog/initial-size" "" . }}
 {{- if ne $oldSize $.Values.storage.size }}
-{{- fail (printf "cannot change storage.size from %s to %s: follow \"Enlarging volumes\" in the chart's README" $oldSize $.Values.storage.size) }}
+{{- fail (printf "cannot change storage.size from %s to %s: follow \"Enlarging volumes\" in the chart's docs/scaling.md" $oldSize $.Values.storage.size) }}
 {{- end }}
 {{- $oldClass := ternary (.spec.storageClassName | default "-") "" (hasKey .spec "storageClassName") }}
 {{- if ne $oldClass (include "tidelog.storageClass" $) }}
@@ -56,7 +56,7 @@ Kubernetes rejects is partly applied. An upgrade that fails here changes nothing
 {{- end }}
 {{- $user := regexFind `(?m)^sasl\.username=.*$` $client | trimPrefix "sasl.username=" }}
 {{- if and $user $.Values.authorization.enabled (not (has (print "User:" $user) $allowed)) }}
-{{- fail (printf "%s still authenticates as %s: follow \"Rotating the nodes' password\" in the chart's README" $name $user) }}
+{{- fail (printf "%s still authenticates as %s: follow \"Rotating the nodes' password\" in the chart's docs/security.md" $name $user) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -27,7 +27,8 @@ export const conditionalAppend = handler(ConditionalAppend, [0, 0], async (deps:
   if (errorCode !== ErrorCode.NONE) return { errorCode };
   // Readers can skip a lost segment, so no writer has read the whole log.
   if (replica.hasLostSegment) {
-    const errorMessage = 'the log has lost a segment; see docs/operate/troubleshooting.md#corrupt-schema-registry';
+    const errorMessage =
+      'the log has lost a segment; see docs/operate/troubleshooting-clients.md#corrupt-schema-registry';
     return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage };
   }
   const header = readBatchHeader(records);

@@ -52,7 +52,8 @@ async function accept(deps: Deps, { topic, partition, validateOnly, takesOver, c
     const { errorCode } = await controller
       .send(CommitLoss, { ...request, directoryId: directory, objects })
       .catch(() => ({ errorCode: ErrorCode.NETWORK_EXCEPTION }));
-    const problem = 'the controller has not confirmed the last copy (docs/operate/troubleshooting.md#accepting-a-loss)';
+    const problem =
+      'the controller has not confirmed the last copy (docs/operate/troubleshooting-storage.md#accepting-a-loss)';
     if (errorCode !== ErrorCode.NONE) throw new ProtocolError(errorCode as ErrorCode, problem);
   };
   if (report.repair === 'skip') await commit(zeroUuid);
@@ -99,7 +100,8 @@ function checkNoCopy(losses: readonly LostRange[], copies: RequestOf<typeof Acce
     const offsets = `${Math.max(lost.from, copy.from)} to ${Math.min(lost.to, copy.to) - 1}`;
     throw new ProtocolError(
       ErrorCode.INVALID_REQUEST,
-      `broker ${copy.brokerId} still has the offsets ${offsets} (docs/operate/troubleshooting.md#accepting-a-loss)`,
+      `broker ${copy.brokerId} still has the offsets ${offsets} ` +
+        '(docs/operate/troubleshooting-storage.md#accepting-a-loss)',
     );
   }
 }

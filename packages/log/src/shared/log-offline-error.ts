@@ -22,7 +22,7 @@ export function corruptLogError(path: string, position: number, problem: string)
   if (path.includes(`/${metadataTopic}-0/`)) return new LogOfflineError(detail, { path, position });
   const advice =
     'Nothing was truncated. If no other replica has the records, restore the file or run ' +
-    '"tidelog topics accept-loss" (docs/operate/troubleshooting.md#corrupt-segment)';
+    '"tidelog topics accept-loss" (docs/operate/troubleshooting-storage.md#corrupt-segment)';
   return new LogOfflineError(`${detail}. ${advice}`, { path, position });
 }
 

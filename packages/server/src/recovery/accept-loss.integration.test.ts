@@ -1,4 +1,4 @@
-/** Follows docs/operate/troubleshooting.md#accepting-a-loss for each way in which the last copy can lose records. */
+/** Follows docs/operate/troubleshooting-storage.md#accepting-a-loss for each kind of loss in the last copy. */
 import { BucketError, Chunks, DiskError, must } from '@tidelog/base';
 import { batchesOf, DescribeNode } from '@tidelog/protocol';
 import { MemoryBucket, verifyBackup } from '@tidelog/remote';

@@ -1,6 +1,6 @@
 /**
- * Follows docs/operate/troubleshooting.md#lost-segment in a cluster without a backup whose follower lacks the lost
- * records.
+ * Follows docs/operate/troubleshooting-storage.md#lost-segment in a cluster without a backup whose follower lacks the
+ * lost records.
  */
 import { must } from '@tidelog/base';
 import { MemoryBucket } from '@tidelog/remote';

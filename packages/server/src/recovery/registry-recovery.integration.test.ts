@@ -1,4 +1,4 @@
-/** Follows "Corrupt schema registry" in docs/operate/troubleshooting.md, for an only replica without a backup. */
+/** Follows docs/operate/troubleshooting-clients.md#corrupt-schema-registry for an only replica without a backup. */
 import { replicationSettings } from '@tidelog/config';
 import { Chunks, must, schemaRegistryTopic } from '@tidelog/base';
 import { ConditionalAppend, ErrorCode, Fetch } from '@tidelog/protocol';

@@ -29,7 +29,7 @@ const common = ['-X', 'reconnect.backoff.ms=20', '-X', 'reconnect.backoff.max.ms
 
 /**
  * Returns an environment that makes kcat use the pinned librdkafka. Debian ships 2.0.2, and before 2.2.1 an idempotent
- * producer fails fatally after some failovers (docs/operate/troubleshooting.md, "sequence desynchronization").
+ * producer fails fatally after some failovers (docs/operate/troubleshooting-clients.md, "sequence desynchronization").
  */
 function withPinnedLibrdkafka(): NodeJS.ProcessEnv {
   const modules = toolPath('librdkafka');

@@ -15,7 +15,7 @@ import { clusterDns, podAddress, StatefulSetPods, type Manifest } from '../suppo
 import { pollOptions } from '../support/timeouts.ts';
 
 const chart = join(repositoryRoot, 'deploy/helm/tidelog');
-const page = 'deploy/helm/tidelog/README.md';
+const page = 'deploy/helm/tidelog/**/*.md';
 const domain = 'streaming.svc.cluster.local';
 const work = mkdtempSync(join(tmpdir(), 'tidelog-chart-'));
 afterAll(() => rmSync(work, { recursive: true }));

@@ -171,7 +171,7 @@ test('schemas are registered, checked, imported and copied', async () => {
     await operator.follow(schemas, heading);
   const [incompatible] = codeBlocks(schemas, 'Checking schemas in CI', 'text');
   await expect(operator.follow(schemas, 'Checking schemas in CI')).rejects.toThrow(incompatible);
-  await operator.follow('docs/operate/troubleshooting.md', 'Schema registry errors');
+  await operator.follow('docs/operate/troubleshooting-clients.md', 'Schema registry errors');
   expect(await operator.step(schemaReference, 'curl -X DELETE localhost:8081/schemas/deleted')).toContain(
     '"remaining":0',
   );

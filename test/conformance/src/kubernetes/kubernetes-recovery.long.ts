@@ -1,4 +1,4 @@
-/** Follows the disaster recovery procedures of the Helm chart's README on a real Kubernetes cluster. */
+/** Follows the disaster recovery procedures of the Helm chart's guide on a real Kubernetes cluster. */
 import { toolPath } from '@tidelog/harness';
 import { expect, test } from 'vitest';
 import { startLoad } from '../support/deploy/kubernetes-load.ts';

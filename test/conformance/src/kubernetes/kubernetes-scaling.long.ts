@@ -1,4 +1,4 @@
-/** Follows the scaling procedures of the Helm chart's README on a real Kubernetes cluster. */
+/** Follows the scaling procedures of the Helm chart's guide on a real Kubernetes cluster. */
 import { expect, test } from 'vitest';
 import { startLoad } from '../support/deploy/kubernetes-load.ts';
 import { KubernetesRelease, poll, requireKubernetes } from '../support/deploy/kubernetes-release.ts';

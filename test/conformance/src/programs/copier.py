@@ -10,7 +10,7 @@ producer = Producer(
         "bootstrap.servers": bootstrap,
         "transactional.id": target,
         "linger.ms": 1,
-        # Otherwise the producer may stall for ten minutes after a broker restart; see docs/operate/troubleshooting.md.
+        # Otherwise the producer may stall for ten minutes after a broker restart; see docs/operate/troubleshooting-clients.md.
         "connections.max.idle.ms": 10000,
     }
 )

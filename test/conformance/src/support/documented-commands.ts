@@ -1,5 +1,5 @@
 /** Runs the shell commands of a documentation page as they are printed, so that a test fails when the page is wrong. */
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '@tidelog/harness';
 import { runProgram, type Run } from './run-program.ts';
@@ -7,11 +7,13 @@ import { runProgram, type Run } from './run-program.ts';
 /**
  * Returns the code blocks between a heading and the next heading of any level.
  *
- * @param page The path of a Markdown file, relative to the repository.
+ * @param page The path of a Markdown file relative to the repository, or a glob for the pages of one guide.
  */
 export function sectionBlocks(page: string, heading: string): { language: string; code: string }[] {
   const headingOrBlock = /^#+ (.*)$|^( *)```(\w*)\n([\s\S]*?)^\2```$/gm;
-  const text = readFileSync(join(repositoryRoot, page), 'utf8');
+  const paths = globSync(page, { cwd: repositoryRoot });
+  if (paths.length === 0) throw new Error(`${page} does not exist`);
+  const text = paths.map((path) => readFileSync(join(repositoryRoot, path), 'utf8')).join('\n');
   const blocks = [];
   let section: string | undefined;
   for (const [, title, indent, language, code = ''] of text.matchAll(headingOrBlock)) {

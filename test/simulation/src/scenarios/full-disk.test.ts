@@ -1,4 +1,4 @@
-/** Tests the remedies in "Disk full" of docs/operate/troubleshooting.md, with the default segment size and delays. */
+/** Follows docs/operate/troubleshooting-storage.md#disk-full, with the default segment size and delays. */
 import type { Kafka } from '@tidelog/client';
 import { must } from '@tidelog/base';
 import { expect, test } from 'vitest';

@@ -54,7 +54,8 @@ export const causes = {
   'disk-failed': {
     severity: 'error',
     summary: 'A log directory is offline',
-    advice: 'Check the mount and the kernel log, and keep the files (docs/operate/troubleshooting.md#disk-failure).',
+    advice:
+      'Check the mount and the kernel log, and keep the files (docs/operate/troubleshooting-storage.md#disk-failure).',
   },
   'disk-full': {
     severity: 'error',
@@ -109,7 +110,7 @@ export const causes = {
     summary: 'Partitions are offline and cannot be read or written',
     advice:
       'Restore the brokers with their files, which may be the only copy ' +
-      '(docs/operate/troubleshooting.md#disk-failure).',
+      '(docs/operate/troubleshooting-storage.md#disk-failure).',
     isSensitive: true,
   },
   'queue-offline': {
@@ -150,7 +151,7 @@ export const causes = {
   'bucket-not-owned': {
     severity: 'error',
     summary: 'The cluster does not own its prefix in the bucket, so it is not backed up',
-    advice: 'See docs/operate/troubleshooting.md#prefix-not-owned.',
+    advice: 'See docs/operate/troubleshooting-storage.md#prefix-not-owned.',
     isSensitive: true,
   },
   'bucket-denied': {
@@ -191,7 +192,8 @@ export const causes = {
     severity: 'warning',
     summary: 'Records were deleted before a consumer group had read them',
     advice:
-      'If the group needs every record, raise the retention (docs/operate/troubleshooting.md#unread-records-deleted).',
+      'If the group needs every record, raise the retention ' +
+      '(docs/operate/troubleshooting-clients.md#unread-records-deleted).',
     isSensitive: true,
   },
   'clock-skew': {
@@ -297,7 +299,7 @@ export const causes = {
   'limit-nearly-reached': {
     severity: 'warning',
     summary: 'A node uses at least 80% of a limit',
-    advice: 'Raise the limit or reduce the usage (docs/operate/troubleshooting.md#limits-and-quotas).',
+    advice: 'Raise the limit or reduce the usage (docs/operate/troubleshooting-clients.md#limits-and-quotas).',
   },
   'client-throttled': {
     severity: 'warning',
@@ -318,7 +320,7 @@ export const causes = {
   'retention-blocked': {
     severity: 'warning',
     summary: 'A future timestamp keeps records from expiring',
-    advice: 'Correct the timestamps of the producer (docs/operate/troubleshooting.md#records-do-not-expire).',
+    advice: 'Correct the timestamps of the producer (docs/operate/troubleshooting-storage.md#records-do-not-expire).',
     isSensitive: true,
   },
   'low-redundancy': {
@@ -335,7 +337,8 @@ export const causes = {
   'requests-rejected': {
     severity: 'warning',
     summary: 'A client receives errors that a retry cannot fix',
-    advice: 'Correct the client, or the setting that rejects it (docs/operate/troubleshooting.md#rejected-requests).',
+    advice:
+      'Correct the client, or the setting that rejects it (docs/operate/troubleshooting-clients.md#rejected-requests).',
     isSensitive: true,
   },
   'logged-error': {

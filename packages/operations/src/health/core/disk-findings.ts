@@ -97,7 +97,8 @@ function spaceFinding(subject: string, directory: DirectoryReport, nodeId: numbe
   const option =
     usage.bytes > otherBytes
       ? "Lowering a topic's retention.bytes or retention.ms deletes records from every replica. It frees only whole " +
-        'segments, so a small partition is freed entirely or not at all (docs/operate/troubleshooting.md#disk-full).'
+        'segments, so a small partition is freed entirely or not at all ' +
+        '(docs/operate/troubleshooting-storage.md#disk-full).'
       : 'Most of the space is not used by topics, so check the other files first.';
   return finding(cause, `${problem} ${users}`, { nodeId, remedy: `${causes[cause].advice} ${option}` });
 }

@@ -29,6 +29,6 @@ export function acceptLossAdvice(partitions: readonly string[]): string {
   const commands = partitions
     .slice(0, 5)
     .map((name) => `"tidelog topics accept-loss ${name.replace(/-(\d+)$/, ':$1')} --dry-run"`);
-  const guide = 'docs/operate/troubleshooting.md#accepting-a-loss';
+  const guide = 'docs/operate/troubleshooting-storage.md#accepting-a-loss';
   return `To see whether records are lost, run ${commands.join(', ')} (${guide}).`;
 }

@@ -57,7 +57,7 @@ export class KubernetesRelease implements AsyncDisposable {
     writeFileSync(join(this.directory, 'values.yaml'), stringify(this.#values));
   }
 
-  /** Runs commands that are written for the namespace and chart path of the chart's README. */
+  /** Runs commands that are written for the namespace and chart path of the chart's guide. */
   shell(commands: string, placeholders: Placeholders = {}): Promise<string> {
     return runShell(commands, {
       placeholders: { ...placeholders, streaming: this.namespace, [chart]: `"${join(repositoryRoot, chart)}"` },
@@ -67,9 +67,9 @@ export class KubernetesRelease implements AsyncDisposable {
     });
   }
 
-  /** Follows a section of the chart's README: edits `values.yaml` as its YAML blocks say, and runs its commands. */
+  /** Follows a section of the chart's guide: edits `values.yaml` as its YAML blocks say, and runs its commands. */
   async follow(heading: string, { block, placeholders }: FollowOptions = {}): Promise<string> {
-    const blocks = sectionBlocks(`${chart}/README.md`, heading);
+    const blocks = sectionBlocks(`${chart}/**/*.md`, heading);
     expect(blocks, `the code blocks of "${heading}"`).not.toEqual([]);
     let output = '';
     for (const { language, code } of block === undefined ? blocks : [must(blocks[block])]) {
