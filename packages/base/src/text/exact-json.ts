@@ -123,7 +123,7 @@ function isRepresentable(value: unknown): boolean {
   return typeof value !== 'function' && typeof value !== 'symbol';
 }
 
-/** An instance that has getters but no properties keeps its contents in private fields, and would be written as `{}`. */
+/** An instance with getters but no properties keeps its contents in private fields, and would be written as `{}`. */
 function hasOwnContents(value: object): boolean {
   if (isOpaque(value)) return false;
   if (Array.isArray(value) || Object.keys(value).length > 0) return true;

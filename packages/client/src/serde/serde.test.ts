@@ -1,5 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { bytes, double, int32, int64, json, nullable, serializeWith, string, textParserOf, type Serde } from './serde.ts';
+import {
+  bytes,
+  double,
+  int32,
+  int64,
+  json,
+  nullable,
+  serializeWith,
+  string,
+  textParserOf,
+  type Serde,
+} from './serde.ts';
 import { topic } from './topic.ts';
 
 const context = { topic: 't', part: 'value' } as const;
