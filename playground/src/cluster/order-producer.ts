@@ -80,6 +80,7 @@ export class OrderProducer {
       if (acks === 0) void this.#simulation.sleep(arrivalMs).then(() => this.#ledger.expectInLog(value, partition));
       else this.#ledger.onAcknowledged(value, partition);
     } catch (error) {
+      this.#ledger.onFailed();
       this.#report({ tone: 'bad', text: `The producer could not deliver ${value}`, reason: errorMessage(error) });
     } finally {
       this.#pending.delete(value);

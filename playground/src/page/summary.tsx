@@ -6,6 +6,7 @@ import type { View } from '../cluster/core/view.ts';
 const counters = [
   { name: 'sent', hint: 'Records that the application passed to the producer', isProblem: false },
   { name: 'acknowledged', hint: 'Records that a leader confirmed. With acks=0, there are none.', isProblem: false },
+  { name: 'failed', hint: 'Records for which the producer reported an error to the application', isProblem: true },
   { name: 'lost', hint: "Successfully sent records that are missing from the leader's log", isProblem: true },
   { name: 'duplicated', hint: "Additional copies of records in the leader's log", isProblem: true },
 ] as const;

@@ -50,5 +50,5 @@ test('the totals include the records that the ledger no longer checks', () => {
   const ledger = ledgerWith('A1 B1');
   ledger.onRead(0, logOf('A1 A1'));
   for (let i = 0; i < maxEntries; i++) ledger.onSent('C', `C${i}`);
-  expect(ledger.counters).toEqual({ sent: maxEntries + 2, acknowledged: 2, lost: 1, duplicated: 1 });
+  expect(ledger.counters).toEqual({ sent: maxEntries + 2, acknowledged: 2, failed: 0, lost: 1, duplicated: 1 });
 });

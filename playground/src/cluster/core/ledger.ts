@@ -24,12 +24,14 @@ export class Ledger {
   readonly #retired = { lost: 0, duplicated: 0 };
   #sent = 0;
   #acknowledged = 0;
+  #failed = 0;
 
   get counters(): Counters {
     const entries = [...this.#entries.values()];
     return {
       sent: this.#sent,
       acknowledged: this.#acknowledged,
+      failed: this.#failed,
       lost: this.#retired.lost + entries.filter(({ isLost }) => isLost).length,
       duplicated: this.#retired.duplicated + sumOf(entries, duplicatesOf),
     };
@@ -49,6 +51,10 @@ export class Ledger {
   onAcknowledged(value: string, partition: number): void {
     this.#acknowledged++;
     this.expectInLog(value, partition);
+  }
+
+  onFailed(): void {
+    this.#failed++;
   }
 
   /** From now on, the record counts as lost while it is missing from the leader's log. */

@@ -88,6 +88,8 @@ export interface ConsumerView {
 export interface Counters {
   readonly sent: number;
   readonly acknowledged: number;
+  /** The records for which the producer reported an error. */
+  readonly failed: number;
   /** The records that were acknowledged, or sent with `acks=0`, and are missing from the leader's log. */
   readonly lost: number;
   /** The additional copies of records in the leader's log. */

@@ -147,7 +147,7 @@ describe('playground', requireTools('chromium'), () => {
       if (id === 'acks' && step === 2) expect(await violationsOf(page)).toEqual([]);
     }
     await button('Pause').dispatchEvent('click');
-    expect(await counters()).toEqual({ sent, acknowledged: sent, lost, duplicated });
+    expect(await counters()).toEqual({ sent, acknowledged: sent, failed: 0, lost, duplicated });
     expect(await page.getByRole('main').innerText()).toMatch(shows);
     expect(await page.locator('pre').innerText()).toContain('npx tidelog');
     if (id === 'acks') expect(await violationsOf(page)).toEqual([]);
@@ -192,7 +192,7 @@ describe('playground', requireTools('chromium'), () => {
     await advance(2.5);
     await button('Cut all power').click();
     await repair();
-    expect(await counters()).toEqual({ sent: 2, acknowledged: 2, lost, duplicated: 0 });
+    expect(await counters()).toEqual({ sent: 2, acknowledged: 2, failed: 0, lost, duplicated: 0 });
   });
 
   test('with acks=0, only a record that the new leader lacks counts as lost', async () => {
@@ -205,7 +205,7 @@ describe('playground', requireTools('chromium'), () => {
     await page.locator('.broker:has(.leader .record)').getByText('Cut links').click();
     await button('Send').click();
     await advance(20);
-    expect(await counters()).toEqual({ sent: 4, acknowledged: 2, lost: 1, duplicated: 0 });
+    expect(await counters()).toEqual({ sent: 4, acknowledged: 2, failed: 0, lost: 1, duplicated: 0 });
   });
 
   test('actions take visible effect while paused, and a removed replica is not reported as a fault', async () => {
