@@ -46,7 +46,11 @@ export function addDev(program: Command): void {
       'number of brokers (default: 3, or as many as the existing data has)',
       numberUpTo(maxBrokers),
     )
-    .option('--port <n>', 'first port to use (default: 9092, or the next free port)', numberUpTo(highestPort))
+    .option(
+      '--port <n>',
+      'first port; all other ports follow it (default: 9092, or the next free port)',
+      numberUpTo(highestPort),
+    )
     .option(
       '--advertised-host <host>',
       'also listen on all interfaces, for containers that reach this machine as <host>',
