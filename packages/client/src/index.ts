@@ -30,6 +30,7 @@ export { brokerError, hasCode, isRetriableError, throwIfError } from './kafka-er
 export { untilAborted, within } from './cluster/retry-deadline.ts';
 export { untilStalled } from './cluster/close-timeout.ts';
 export { anyRecordSize, codecForCopies } from './producer/tool-options.ts';
+export { readJobTemplate, readScheduleTemplates } from './queue/job-templates.ts';
 export { aclName } from './admin/acls.ts';
 export { configSources } from './admin/configs.ts';
 export {

@@ -33,6 +33,7 @@ export {
   type RemoteLogLookup,
 } from './cluster/topics.ts';
 export {
+  ongoingTransactionOf,
   readOpenTransactions,
   transactionsView,
   type OpenTransactions,
@@ -42,6 +43,8 @@ export { readReassignments } from './reassignment/reassignment-progress.ts';
 export { readTimeLag, totalLag } from './cluster/time-lag.ts';
 export { allVisible, type Visibility } from './cluster/visibility.ts';
 export { cordonedBrokers } from './cluster/cordoned-brokers.ts';
+export { checkUnchanged, StateChangedError, type Facts } from './conditions.ts';
+export { checkConfigScope } from './configs/core/cluster-settings.ts';
 export type { ConfigChange } from './configs/core/cleanup-change.ts';
 export { inheritedValue } from './configs/core/inherited-value.ts';
 export { readLossWarnings } from './configs/data-loss.ts';
@@ -90,6 +93,9 @@ export { alterReplicas, listReassignments, listReassignmentsWithCauses } from '.
 export { FilterSyntaxError } from './records/core/filter-expression.ts';
 export { likelyPartitionOf } from './records/core/key-partition.ts';
 export { findJobs } from './records/job-search.ts';
+export { jsonBytes, recordJsonLine } from './records/json-line.ts';
+export { endReplay, mayReplayOnce, readReplay, Replay, replayIdOf, type RecordCopy } from './records/replay.ts';
+export { checkNotNodeUser } from './security/node-user.ts';
 export { RecordFilter, type RecordCriteria } from './records/record-filter.ts';
 export { removeThrottles } from './reassignment/throttle.ts';
 export type { Finding } from './views/health.ts';

@@ -73,6 +73,8 @@ const maxRequestId = 2 ** 52;
 /** The special values of AlterQueue. */
 const unchangedLimit = -1;
 const noFormerState = -1;
+/** A template has up to 16 KiB. */
+const maxTemplates = 100;
 
 export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
   const sessions = new AwaitSessions(deps);
@@ -87,7 +89,7 @@ export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
     route(FetchJobs, handleFetchJobs, { lost: [], jobs: [] }),
     route(AwaitJobs, (_, request, context) => sessions.handle(request, context), { queues: [] }),
     route(ListJobs, handleListJobs, { jobs: [] }),
-    route(ListSchedules, handleListSchedules, { schedules: [] }),
+    route(ListSchedules, handleListSchedules, { schedules: [], templates: [] }),
     route(ListQueues, handleListQueues, { queues: [] }),
     route(DescribeQueue, handleDescribeQueue, {}),
     route(AlterQueue, handleAlterQueue, {}),
@@ -257,11 +259,14 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
 const hasState = ({ stateOffset }: JobView): boolean => stateOffset > 0;
 
 const handleListSchedules: Handle<typeof ListSchedules> = async (deps, request, context) => {
-  const queue = await open(deps, context, request.queue, 'DESCRIBE');
+  const { templatesOf } = request;
+  const queue = await open(deps, context, request.queue, templatesOf.length === 0 ? 'DESCRIBE' : 'READ');
+  if (templatesOf.length > maxTemplates) throw invalid(`a request can name at most ${maxTemplates} schedules`);
   const limit = Math.max(1, Math.min(request.limit, maxJobsPerRequest));
   const found = await context.inSteps(queue.core.schedules.list(limit + 1, request.after));
+  const templates = templatesOf.flatMap((id) => queue.core.schedules.get(id) ?? []);
   await queue.committed();
-  return { schedules: found.slice(0, limit), hasMore: found.length > limit };
+  return { schedules: found.slice(0, limit), hasMore: found.length > limit, templates };
 };
 
 const handleListQueues: Handle<typeof ListQueues> = async ({ replicas: { image }, authorizer }, _, context) => {

@@ -80,6 +80,16 @@ export class NodeSecurity {
     return listenerNames.some(authenticates) ? this.#sasl.usersOf(listenerNames) : undefined;
   }
 
+  /** Returns the users that this node authenticates as, and whether its configuration defines them. */
+  nodeUsers(): ReturnType<NodeSasl['nodeUsers']> {
+    return this.#sasl.nodeUsers();
+  }
+
+  /** Returns the SASL users that the node's configuration defines. */
+  configuredUsers(): ReadonlySet<string> {
+    return this.#sasl.configuredUsers();
+  }
+
   /** Sets the function that receives the users that were deleted from `sasl.users.file`. */
   onUsersDeleted(listener: (users: readonly string[]) => void): void {
     this.#sasl.onUsersDeleted(listener);

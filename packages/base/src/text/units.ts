@@ -12,8 +12,21 @@ const durations: Readonly<Record<string, number>> = {
   d: 86_400_000,
   w: 604_800_000,
 };
+const unitNames = { d: 'day', h: 'hour', m: 'minute', s: 'second', ms: 'millisecond' };
+/** The durations by every name that the formatters print. */
+const durationsByName: Readonly<Record<string, number>> = {
+  ...durations,
+  ...Object.fromEntries(
+    Object.entries({ ...unitNames, w: 'week' }).flatMap(([unit, name]) =>
+      [name, `${name}s`].map((one) => [one, durations[unit] ?? NaN]),
+    ),
+  ),
+  min: 60_000,
+};
 const sizes: Readonly<Record<string, number>> = {
   b: 1,
+  byte: 1,
+  bytes: 1,
   kb: 1e3,
   mb: 1e6,
   gb: 1e9,
@@ -31,19 +44,22 @@ export const expectedSize = 'a size such as 500KB, 64MiB or 1.5GB';
 
 /** Returns the sum of the terms, or NaN if the text is not a sequence of numbers with these units. */
 function amountOf(text: string, units: Readonly<Record<string, number>>): number {
-  if (!/^(\d+(\.\d+)?[a-z]+)+$/.test(text)) return NaN;
+  if (!/^(\d+(\.\d+)? *[a-z]+ *)+$/.test(text)) return NaN;
   const terms = Array.from(
-    text.matchAll(/([\d.]+)([a-z]+)/g),
+    text.matchAll(/([\d.]+) *([a-z]+)/g),
     ([, count, unit = '']) => Number(count) * (units[unit] ?? NaN),
   );
   return Math.round(terms.reduce((sum, term) => sum + term));
 }
 
 /** Returns a duration in milliseconds, or NaN. Units are lowercase, because `1M` could mean a month. */
-export const durationMs = (text: string): number => amountOf(text, durations);
+export const durationMs = (text: string): number => amountOf(text, durationsByName);
 
-/** Returns a size in bytes, or NaN. */
-export const sizeBytes = (text: string): number => amountOf(text.toLowerCase(), sizes);
+/** Returns a size in bytes, or NaN. Only a count of bytes can have commas, because `1,500 GB` could mean 1.5 GB. */
+export function sizeBytes(text: string): number {
+  const isGrouped = /^[1-9]\d{0,2}(,\d{3})+ bytes$/.test(text);
+  return amountOf(isGrouped ? text.replaceAll(',', '') : text.toLowerCase(), sizes);
+}
 
 const suffixOf = (key: string): string => key.slice(key.lastIndexOf('.') + 1);
 
@@ -57,8 +73,8 @@ export const isSizeKey = (key: string): boolean => sizeKeys.test(key);
  * @throws {Error} if the value has a unit that does not fit the key.
  */
 export function withoutUnit(key: string, value: string): string {
-  const text = value.replaceAll(' ', '');
-  if (!/^\d[\d.a-z]*[a-z]$/i.test(text)) return value;
+  const text = value.trim().replace(/(?<=[a-z])\/s$/i, key.endsWith('rate') ? '' : '$&');
+  if (!/^\d[\d.,a-z ]*[a-z]$/i.test(text)) return value;
   const whole = (amount: number, expected: string): string => {
     if (Number.isSafeInteger(amount)) return String(amount);
     throw new Error(`invalid value "${value}" for ${key}: expected ${expected}`);
@@ -68,8 +84,6 @@ export function withoutUnit(key: string, value: string): string {
   const ms = durationMs(text);
   return whole(ms / unitMs, Number.isNaN(ms) ? expectedDuration : `a whole number of ${suffixOf(key)}`);
 }
-
-const unitNames = { d: 'day', h: 'hour', m: 'minute', s: 'second', ms: 'millisecond' };
 
 /** Formats a whole number of milliseconds without rounding, such as `1 hour 30 minutes`. */
 export function exactDurationText(ms: number): string {

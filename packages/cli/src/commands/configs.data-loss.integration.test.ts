@@ -77,7 +77,8 @@ test.each([
 
 test('a change that keeps all records, or that is invalid, has no warning', async () => {
   await fill('kept');
-  expect(await run('configs alter kept --add-config retention.ms=6d', 'n\n')).toBe('Configuration updated.');
+  expect(await run('configs alter kept --add-config retention.ms=5d1h', 'n\n')).toContain('Within a day');
+  expect(await run('configs alter kept --add-config retention.ms=6d1h', 'n\n')).toBe('Configuration updated.');
   expect(await run('configs alter kept --add-config retention.ms=3d,segment.ms=x', 'n\n')).not.toContain('warning');
 });
 

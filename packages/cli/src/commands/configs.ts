@@ -1,8 +1,7 @@
 /** `tidelog configs`: the equivalent of kafka-configs for topics, brokers, groups and client metrics subscriptions. */
 import { settle, type ConfigResource, type ConfigSource, type Kafka, type ResourceConfig } from '@tidelog/client';
-import { bytesText } from '@tidelog/base';
 import { withoutUnit } from '@tidelog/base/units';
-import { allVisible, readLossWarnings, type ConfigChange } from '@tidelog/operations';
+import { allVisible, checkConfigScope, readLossWarnings, type ConfigChange } from '@tidelog/operations';
 import { DescribeCluster, ListConfigResources } from '@tidelog/protocol';
 import type { Command } from 'commander';
 import { noRetry, supportsApi, upgradeRequired } from '../support/admin.ts';
@@ -48,7 +47,7 @@ const sources: Readonly<Record<ConfigSource, string>> = {
   DYNAMIC_TOPIC_CONFIG: 'topic',
   DYNAMIC_BROKER_CONFIG: 'broker',
   DYNAMIC_DEFAULT_BROKER_CONFIG: 'cluster default',
-  STATIC_BROKER_CONFIG: 'server.properties',
+  STATIC_BROKER_CONFIG: 'set at startup',
   DEFAULT_CONFIG: 'default',
   DYNAMIC_BROKER_LOGGER_CONFIG: 'logger',
   DYNAMIC_CLIENT_METRICS_CONFIG: 'subscription',
@@ -212,7 +211,8 @@ const alterOptions = { viaAnyBroker: true, ...noRetry };
 
 /** Warns if the change can delete existing records. On a terminal, it then throws unless the user confirms. */
 async function confirmLoss(kafka: Kafka, change: ConfigChange, flags: AlterFlags): Promise<void> {
-  const warnings = await readLossWarnings(kafka, change, { visibility: allVisible, bytesText });
+  checkConfigScope(change);
+  const warnings = await readLossWarnings(kafka, change, { visibility: allVisible });
   if (warnings.length === 0) return;
   // A change that the cluster rejects deletes nothing.
   await kafka.admin.alterConfig(change.resource, change.configs, { ...alterOptions, validateOnly: true });

@@ -45,7 +45,7 @@ test('queues changes the jobs, limits and schedules of a queue, and deletes it',
   await run('queues schedule reports daily --every-ms 86400000');
   expect(await json('queues purge reports --state waiting')).toEqual({ purged: 1 });
   expect(await run('queues get reports b')).toMatch(/delayed +2100-01-01/);
-  expect(await run('queues describe reports')).toMatch(/\(paused\).*5 per 1000 ms.*Schedules: 1/s);
+  expect(await run('queues describe reports')).toMatch(/\(paused\).*5 per 1 second.*Schedules: 1/s);
   expect(await run('queues schedules reports')).toMatch(/daily +every/);
   expect(await json('queues schedules reports --after daily')).toEqual({ schedules: [], next: null });
   await run('queues unschedule reports daily');

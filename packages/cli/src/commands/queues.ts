@@ -1,7 +1,9 @@
 /** `tidelog queues`: shows and manages the job queues of `kafka.queue()`. */
+import { exactDurationText } from '@tidelog/base/format';
+import { checkedJson, parseDate } from '@tidelog/base/typed-input';
 import type { JobRetention, JobState, Kafka, Queue, QueueLimits, StoredJob } from '@tidelog/client';
 import { bigintAsInteger, counted, Scheduler } from '@tidelog/base';
-import { existingQueue, findJobs, readQueues, RecordFilter } from '@tidelog/operations';
+import { existingQueue, findJobs, jsonBytes, readQueues, RecordFilter } from '@tidelog/operations';
 import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import { errorLine } from '@tidelog/operations/dead-letters';
 import type { QueueSummary } from '@tidelog/operations/views';
@@ -9,11 +11,10 @@ import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
 import { confirmDeletion, confirmWarnings } from '../support/confirmation.ts';
-import { confirmTime, parseDate } from '../support/dates.ts';
+import { confirmTime } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
 import { printDone, printJson, printNames, printNone, printTable } from '../support/output.ts';
-import { jsonBytes } from '../records/record-format.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { onStopSignal } from '../support/stop-signal.ts';
 import { milliseconds } from '../support/units.ts';
@@ -31,6 +32,7 @@ interface Flags extends CommonFlags, QueueLimits, JobRetention {
   readonly at?: number;
   readonly name?: string;
   readonly value: string;
+  readonly raw?: boolean;
   readonly priority?: number;
   readonly delayMs?: number;
   readonly cron?: string;
@@ -150,8 +152,18 @@ function withFilters(command: Command): Command {
 function withJobOptions(command: Command): Command {
   return command
     .option('--value <text>', "the job's serialized value", '{}')
+    .option('--raw', 'accept a value that starts like JSON, but is not')
     .option('--name <name>', "the job's name")
     .option('--priority <n>', 'from 1, which runs first, to 5 (default: 3)', positiveNumber);
+}
+
+/** A worker parses JSON by default, so a job with a typing mistake would only fail there. */
+function jobValueOf({ value, raw }: Pick<Flags, 'value' | 'raw'>): Buffer {
+  try {
+    return Buffer.from(raw !== true && /^\s*[[{]/.test(value) ? checkedJson(value) : value);
+  } catch (cause) {
+    throw new Error(`invalid --value: ${(cause as Error).message}. To add it as raw text, use --raw`, { cause });
+  }
 }
 
 function timeOf(text: string): number {
@@ -205,11 +217,11 @@ const describe: Action = async (queue, flags) => {
   if (flags.json === true) return printJson(summary);
   printQueues([summary]);
   const { limits, schedules = 0 } = summary.status ?? {};
-  const rate = limits?.rate && `${limits.rate.max} per ${limits.rate.perMs} ms`;
+  const rate = limits?.rate && `${limits.rate.max} per ${exactDurationText(limits.rate.perMs)}`;
   printLines(['', `Concurrency limit: ${limits?.concurrency ?? 'none'}`, `Rate limit: ${rate ?? 'none'}`]);
   for (const state of finishedJobStates) {
     const { count = 'none', ageMs } = summary.status?.retention[state] ?? {};
-    const age = ageMs === undefined ? 'none' : `${ageMs} ms`;
+    const age = ageMs === undefined ? 'none' : exactDurationText(ageMs);
     console.log(`Kept ${state} jobs: ${summary.status?.[state] ?? 0} (count limit: ${count}, age limit: ${age})`);
   }
   return console.log(`Schedules: ${schedules}`);
@@ -223,7 +235,8 @@ const listSchedules: Action = async (queue, { max, after, json }) => {
     { title: 'SCHEDULE', value: ({ id }) => id },
     {
       title: 'REPEATS',
-      value: ({ cron, timeZone, everyMs }) => (cron ? `${cron} (${timeZone})` : `every ${everyMs} ms`),
+      value: ({ cron, timeZone, everyMs = 0 }) =>
+        cron ? `${cron} (${timeZone})` : `every ${exactDurationText(everyMs)}`,
     },
     { title: 'NEXT', value: ({ nextAt }) => timeText(nextAt) },
   ]);
@@ -239,9 +252,9 @@ const listJobs: Action = async (queue, { state, max = 1, after, json }, _, filte
   if (next !== undefined && json !== true) console.error(`For the next page, add --after ${next}`);
 };
 
-const addJob: Action = async (queue, { value, id, replace, name, priority, delayMs, json }) => {
+const addJob: Action = async (queue, { id, replace, name, priority, delayMs, json, ...flags }) => {
   if (replace === true && id === undefined) throw new Error('--replace requires --id');
-  const added = await queue.add(Buffer.from(value), { id: id?.[0], replace, name, priority, delayMs });
+  const added = await queue.add(jobValueOf(flags), { id: id?.[0], replace, name, priority, delayMs });
   if (json === true) return printJson(added);
   return added.isDuplicate ? `Added nothing: job ${added.id} is still unfinished.` : `Added job ${added.id}.`;
 };
@@ -346,8 +359,8 @@ const retain: Action = async (queue, flags) => {
   return `Changed the retention of ${state} jobs in queue ${queue.name}.`;
 };
 
-const schedule: Action = async (queue, { value, name, priority, cron, timeZone, everyMs }, id) => {
-  await queue.schedule(id, Buffer.from(value), { name, priority, cron, timeZone, everyMs });
+const schedule: Action = async (queue, { name, priority, cron, timeZone, everyMs, ...flags }, id) => {
+  await queue.schedule(id, jobValueOf(flags), { name, priority, cron, timeZone, everyMs });
   return `Saved schedule ${id}.`;
 };
 

@@ -2,6 +2,7 @@
  * `tidelog reassign`: the equivalent of kafka-reassign-partitions, with the same file format. `execute` prints the
  * previous assignment in that format, so that it can be used to roll back.
  */
+import { counted } from '@tidelog/base';
 import { partitionName, settle, type Kafka } from '@tidelog/client';
 import { alterReplicas, listReassignments, listReassignmentsWithCauses } from '@tidelog/operations';
 import type { Command } from 'commander';
@@ -10,6 +11,7 @@ import { proposedAssignment } from '../reassign/proposed-assignment.ts';
 import { printResults } from '../reassign/results.ts';
 import { noRetry } from '../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
+import { requireConfirmation, type ConfirmationFlags } from '../support/confirmation.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { printJson, printTable } from '../support/output.ts';
 import { byTopic, readPartitionsFile, readTopicsFile, type PartitionEntry } from '../support/partitions-file.ts';
@@ -25,7 +27,7 @@ interface GenerateFlags extends CommonFlags {
   readonly disableRackAware?: boolean;
 }
 
-interface ExecuteFlags extends FileFlags {
+interface ExecuteFlags extends FileFlags, ConfirmationFlags {
   readonly additional?: boolean;
   readonly disallowReplicationFactorChange?: boolean;
 }
@@ -42,6 +44,7 @@ export function addReassign(program: Command): void {
   withFile(reassign.command('execute').description('start the reassignments in a file'))
     .option('--additional', 'start even if other reassignments are in progress')
     .option('--disallow-replication-factor-change', 'reject reassignments that change the replication factor')
+    .option('-y, --yes', 'do not prompt if a partition gets fewer replicas')
     .addHelpText(
       'after',
       '\nFile format: {"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}',
@@ -104,6 +107,14 @@ async function execute(kafka: Kafka, flags: ExecuteFlags): Promise<void> {
     printLines([JSON.stringify({ version: 1, partitions: before }), '']);
   }
   const mayResize = flags.disallowReplicationFactorChange !== true;
+  const counts = new Map(current.map((entry) => [partitionName(entry), entry.replicas.length]));
+  const reduced = entries.filter((entry) => entry.replicas.length < (counts.get(partitionName(entry)) ?? 0));
+  if (mayResize && reduced.length > 0) {
+    console.error(
+      `warning: ${counted(reduced.length, 'partition')} would have fewer replicas, and survive fewer failures`,
+    );
+    await requireConfirmation('Start the reassignment?', 'nothing was reassigned', flags);
+  }
   const rejected = await alterReplicas(kafka.admin, entries, { mayResize });
   const unmoved = await startMoves(
     kafka.admin,

@@ -2,6 +2,7 @@
 import { readTextFile } from '@tidelog/base/text-file';
 import { extname } from 'node:path';
 import { counted } from '@tidelog/base';
+import { parseName } from '@tidelog/base/typed-input';
 import type { CompatibilityLevel, RegistryMode, Schema, SchemaRegistry, SchemaType } from '@tidelog/schemas';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { ignore, notFound, registryOf, withRegistryOption, type RegistryFlags } from '../schemas/connection.ts';
@@ -151,6 +152,7 @@ async function get(subject: string | undefined, version: string | undefined, fla
 }
 
 async function register(subject: string, file: string, flags: Flags): Promise<void> {
+  parseName(subject);
   const registry = await registryOf(flags);
   const schema = await readSchema(registry, file, flags);
   const options = { normalize: flags.normalize };

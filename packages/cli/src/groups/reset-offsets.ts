@@ -2,13 +2,14 @@
  * The `reset-offsets` subcommand of `tidelog groups`. It computes and prints the new offset
  * of each partition, and commits it with --execute. The coordinator accepts that only while the group has no members.
  */
+import { parseDate } from '@tidelog/base/typed-input';
 import { KafkaError, partitionName, settle, type Kafka } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
 import { readTextFile } from '@tidelog/base/text-file';
 import { durationMs } from '@tidelog/base/units';
 import { commitOffsetReset, planOffsetReset, type GroupKind, type ResetTarget } from '@tidelog/operations';
 import type { OffsetChange } from '@tidelog/operations/views';
-import { confirmTime, parseDate } from '../support/dates.ts';
+import { confirmTime } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { printFailures, printJson, printTable } from '../support/output.ts';
 import type { GroupFlags, SelectedGroups } from './group-selection.ts';

@@ -1,4 +1,5 @@
 /** Converts the `--from` and `--until` options of `consume` and `topics replay` to offsets, and reads up to them. */
+import { parseDate } from '@tidelog/base/typed-input';
 import {
   flattenPartitions,
   nestPartitions,
@@ -11,7 +12,7 @@ import type { TopicPartition } from '@tidelog/base';
 import { durationMs } from '@tidelog/base/units';
 import { partitionsOfTopic } from '@tidelog/operations';
 import { Option } from 'commander';
-import { confirmTime, parseDate, type TimeUse } from '../support/dates.ts';
+import { confirmTime, type TimeUse } from '../support/dates.ts';
 
 export interface RangeFlags {
   readonly from: string;

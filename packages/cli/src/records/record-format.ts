@@ -1,6 +1,7 @@
 /** Formats records for `tidelog consume`, with a kcat-style format string or as one line of JSON. */
 import { isUtf8 } from 'node:buffer';
 import type { Message, ShareMessage } from '@tidelog/client';
+import { recordJsonLine } from '@tidelog/operations';
 import { printedHeaders } from './printed-headers.ts';
 
 /**
@@ -67,11 +68,7 @@ export function jsonLine(message: Message): string {
   const { topic, partition, offset, timestamp, key, value, headers } = message;
   const { stored } = headers;
   const shown = printedHeaders(stored);
-  const pairs = shown.map(({ key: name, value: text }) => ({
-    ...jsonBytes('key', name),
-    ...jsonBytes('value', text),
-  }));
-  return JSON.stringify({
+  const fields = {
     topic,
     partition,
     offset,
@@ -79,17 +76,8 @@ export function jsonLine(message: Message): string {
     deliveryCount: deliveryCountOf(message),
     // Without this mark, `tidelog produce` would copy the record with only the printed headers.
     truncated: shown === stored ? undefined : true,
-    ...jsonBytes('key', key),
-    ...jsonBytes('value', value),
-    headers: pairs,
-  });
-}
-
-/** Returns a JSON field for bytes: `name` with the text, or `<name>Base64` if they are not valid UTF-8. */
-export function jsonBytes(name: string, bytes: Buffer | null): Record<string, string | null> {
-  if (bytes === null) return { [name]: null };
-  const text = bytes.toString('utf8');
-  return Buffer.from(text, 'utf8').equals(bytes) ? { [name]: text } : { [`${name}Base64`]: bytes.toString('base64') };
+  };
+  return recordJsonLine(fields, { key, value, headers: shown });
 }
 
 /** Escapes terminal control characters, except for tab and newline. */

@@ -1,7 +1,8 @@
 /** The options with which `backup restore`, `restore-topic` and `verify` choose a checkpoint of the backup. */
+import { parseDate } from '@tidelog/base/typed-input';
 import { durationMs } from '@tidelog/base/units';
 import { InvalidArgumentError, type Command } from 'commander';
-import { confirmTime, parseDate, type TimeUse } from './dates.ts';
+import { confirmTime, type TimeUse } from './dates.ts';
 
 const maxClockSkewMs = 60_000;
 

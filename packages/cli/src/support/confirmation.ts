@@ -1,4 +1,6 @@
 import { createInterface } from 'node:readline/promises';
+import type { Cluster } from '@tidelog/client';
+import { checkUnchanged } from '@tidelog/operations';
 
 /** Returns true if a user can see a prompt and respond to it. */
 export const isInteractive = (): boolean => process.stdin.isTTY && promptOutput().isTTY;
@@ -31,6 +33,24 @@ export async function requireConfirmation(prompt: string, outcome: string, { yes
 /** Prompts like {@link requireConfirmation}. `subject` names the data, such as `topic orders and all its records`. */
 export function confirmDeletion(subject: string, flags: ConfirmationFlags): Promise<void> {
   return requireConfirmation(`Permanently delete ${subject}?`, 'nothing was deleted', flags);
+}
+
+/** Like {@link confirmDeletion}, but also throws if one of the topics was recreated while the prompt was open. */
+export async function confirmTopicDeletion(
+  { metadata }: Cluster,
+  { names, subject }: { readonly names: readonly string[]; readonly subject: string },
+  flags: ConfirmationFlags,
+): Promise<void> {
+  if (flags.yes === true || !isInteractive()) return;
+  const readIds = async () => {
+    await metadata.refresh(names);
+    return new Map(names.map((name) => [name, { topicId: metadata.topic(name)?.topicId }]));
+  };
+  const shown = await readIds();
+  await confirmDeletion(subject, flags);
+  for (const [name, current] of await readIds()) {
+    if (current.topicId !== undefined) checkUnchanged(`Topic ${name}`, shown.get(name) ?? {}, current);
+  }
 }
 
 /** Prints the warnings about a change that can delete data. On a terminal, it then throws unless the user confirms. */

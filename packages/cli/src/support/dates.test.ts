@@ -1,5 +1,6 @@
+import { parseDate } from '@tidelog/base/typed-input';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { confirmTime, parseDate } from './dates.ts';
+import { confirmTime } from './dates.ts';
 
 test.each(['2026-02-31', '2026-02-29T00:00Z', '2026-04-31 10:00', '2026-13-01', '2026-01-01T25:00Z', 'offset 5'])(
   '%s is not a date',

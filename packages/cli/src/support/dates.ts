@@ -1,19 +1,8 @@
-/** Parses the dates in command-line options. */
+/** Checks the time zones of the dates in command-line options. */
+import { parseDate } from '@tidelog/base/typed-input';
 import { InvalidArgumentError } from 'commander';
 
-const isoDate = /^(\d{4}-\d{2}-\d{2})(?:[T ]\d{2}:\d{2}(?!.*[ap]m).*)?$/i;
 const withoutZone = /^(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}[\d:.]*))?\s*$/i;
-
-/**
- * Returns an ISO 8601 date, with an optional time, in milliseconds since the epoch, or NaN if it is invalid.
- * `Date.parse` alone would accept 2026-02-31 as March 3, and text such as `offset 5` as a day in 2001.
- */
-export function parseDate(text: string): number {
-  const day = isoDate.exec(text)?.[1];
-  if (day === undefined) return NaN;
-  const midnight = new Date(day);
-  return Number.isNaN(midnight.getTime()) || !midnight.toISOString().startsWith(day) ? NaN : Date.parse(text);
-}
 
 export function lacksZone(text: string): boolean {
   return withoutZone.test(text);

@@ -57,6 +57,7 @@ const table: readonly Route[] = [
     needs: alterCluster,
   },
   { route: 'DELETE /users/:user', url: '/users/eve', method: 'DELETE', needs: alterCluster, status: 404 },
+  { route: 'GET /configured-users', url: '/configured-users', needs: ['DESCRIBE_CONFIGS', 'CLUSTER'] },
   { route: 'GET /quotas', url: '/quotas', needs: ['DESCRIBE_CONFIGS', 'CLUSTER'] },
   {
     route: 'PATCH /quotas',
@@ -216,6 +217,21 @@ const table: readonly Route[] = [
     needs: ['WRITE', 'TOPIC'],
     status: 201,
   },
+  { route: 'POST /topics/:topic/export', url: '/topics/orders/export', body: {}, needs: ['READ', 'TOPIC'] },
+  {
+    route: 'POST /topics/:topic/records/delete',
+    url: '/topics/orders/records/delete',
+    body: { before: [0] },
+    needs: ['DELETE', 'TOPIC'],
+  },
+  ...['status', 'end'].map((action): Route => ({
+    route: `POST /topics/:topic/replay/${action}`,
+    url: `/topics/orders/replay/${action}`,
+    body: { source: 'ordinary', selection: {} },
+    needs: ['WRITE', 'TOPIC'],
+    alsoNeeds: ['READ', 'TOPIC'],
+    status: 404,
+  })),
   {
     route: 'POST /topics/:topic/replay',
     url: '/topics/orders/replay',
@@ -545,6 +561,8 @@ test('a replay copies exactly the given records that still exist, and never into
   };
   expect(await replay('ord.failed')).toMatchObject({ status: 400 });
   expect(await replay('ord.replay', { sourceId: 'another' })).toMatchObject({ status: 409 });
+  const once = { selection: {}, lastCommit: '' };
+  expect(await replay('ord.replay', { once })).toMatchObject({ title: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' });
   expect(await replay('ord.replay')).toEqual({ count: 5 });
   const copies = await Array.fromAsync(kafka.consumer({ topics: ['ord.replay'], stopAtEnd: true }));
   expect(copies.map(({ value }) => String(value).trim())).toEqual(['0@2', '0@599', '1@0', '1@2', '1@599']);

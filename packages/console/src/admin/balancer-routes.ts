@@ -3,6 +3,8 @@ import type { Cluster } from '@tidelog/client';
 import { alterBalancer, describeBalancer, previewBalancer, type Visibility } from '@tidelog/operations';
 import { BalancerView, PlanPreview, type BalancerWait } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
+import { requestsFact } from '../core/conditions.ts';
+import { checkExpected } from './conditions.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 export function addBalancerRoutes(app: FastifyInstance, { kafka, health, viewerOf, limited }: AdminContext): void {
@@ -22,18 +24,38 @@ export function addBalancerRoutes(app: FastifyInstance, { kafka, health, viewerO
     (request, reply) =>
       limited(reply, async (): Promise<PlanPreview> => {
         const { moves: _, waits, ...preview } = await previewBalancer(cluster, { rebalance: true });
-        return { ...preview, waits: visibleWaits(waits, viewerOf(request)) };
+        await cluster.metadata.refreshAll();
+        const leaders = [...cluster.metadata.image.topics.values()].flatMap((topic) =>
+          topic.partitions.map(({ leaderId }) => leaderId),
+        );
+        const led = Map.groupBy(leaders, (id) => id);
+        const brokers = preview.brokers.map((one) => ({ ...one, leading: led.get(one.nodeId)?.length ?? 0 }));
+        return { ...preview, brokers, waits: visibleWaits(waits, viewerOf(request)) };
       }),
   );
   const alterCluster = { needs: 'ALTER CLUSTER', response: emptyResponse } as const;
-  app.post('/rebalance', describe({ ...alterCluster, summary: 'Request a broker rebalance' }), async () => {
-    await alterBalancer(cluster, { rebalance: true });
-    return {};
-  });
+  app.post(
+    '/rebalance',
+    describe({ ...alterCluster, summary: 'Request a broker rebalance', conditions: 'partitions' }),
+    async (request) => {
+      await checkExpected(request, 'The plan', async () => ({
+        partitions: (await previewBalancer(cluster, { rebalance: true })).partitions,
+      }));
+      await alterBalancer(cluster, { rebalance: true });
+      return {};
+    },
+  );
   app.delete(
     '/balancer/requests',
-    describe({ ...alterCluster, summary: 'Cancel all drains, rebalances and replication factor changes' }),
-    async () => {
+    describe({
+      ...alterCluster,
+      summary: 'Cancel all drains, rebalances and replication factor changes',
+      conditions: 'requests',
+    }),
+    async (request) => {
+      await checkExpected(request, 'The balancer', async () => ({
+        requests: requestsFact(await readBalancer(cluster, viewerOf(request))),
+      }));
       await alterBalancer(cluster, { cancelAll: true });
       return {};
     },

@@ -56,6 +56,7 @@ export async function readCluster(context: AdminContext, viewer: Viewer): Promis
   });
   return {
     clusterId: examination.clusterId ?? '',
+    isRestricted: !viewer.canDescribe('TOPIC', '*'),
     controllerId,
     brokers,
     topics: topics.length,

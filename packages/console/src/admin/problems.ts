@@ -1,7 +1,7 @@
 /** Converts errors to problem details responses (RFC 9457). */
 import { KafkaError, type KafkaErrorCode } from '@tidelog/client';
 import type { Logger } from '@tidelog/base';
-import { FilterSyntaxError } from '@tidelog/operations';
+import { FilterSyntaxError, StateChangedError } from '@tidelog/operations';
 import type { FastifyError } from 'fastify';
 import type { Problem } from '../api/problem.ts';
 import { RequestError } from '../api/request-error.ts';
@@ -27,6 +27,7 @@ export function problemOf(error: FastifyError | KafkaError | RequestError, logge
     return { title: error.code, status, detail: error.message };
   }
   if (error instanceof RequestError) return { title: error.code, status: error.statusCode, detail: error.message };
+  if (error instanceof StateChangedError) return { title: 'STATE_CHANGED', status: 412, detail: error.message };
   if (error instanceof FilterSyntaxError) return { title: 'INVALID_FILTER', status: 400, detail: error.message };
   return problemOfHttpError(error, logger);
 }

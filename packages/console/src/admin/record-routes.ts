@@ -1,29 +1,29 @@
-/** Admin API routes that read, stream, download, produce, resend and replay records. */
+/** Admin API routes that read, stream, export, produce and resend records. */
 import { anyRecordSize, codecForCopies, type Producer } from '@tidelog/client';
 import { Scheduler } from '@tidelog/base';
 import { fetchTopic } from '@tidelog/operations';
-import { isDeadLetterHeader } from '@tidelog/operations/dead-letters';
-import type { BatchRecord } from '@tidelog/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
 import {
+  ExportPage,
+  ExportQuery,
   LiveQuery,
   NewRecord,
   RecordPage,
   RecordPart,
   RecordQuery,
   RecordView,
-  Replay,
-  Replayed,
   Resend,
   WrittenRecord,
 } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
-import { readRecord, readRecords, readRecordsAt } from '../records/record-search.ts';
+import { exportRecords } from '../records/record-export.ts';
+import { readRecord, readRecords } from '../records/record-search.ts';
+import { checkExpected } from './conditions.ts';
 import { LiveRecords } from './live-records.ts';
+import { copyOf } from './record-copy.ts';
 import { sendProblem } from './replies.ts';
-import { countCopiedBytes } from './request-quotas.ts';
 import { describe, type AdminContext } from './route.ts';
 
 interface OfTopic {
@@ -35,8 +35,6 @@ interface RecordContext extends AdminContext {
 }
 
 const expired = { title: 'AUTHENTICATION_FAILED', status: 401, detail: 'The credentials are no longer valid' };
-/** Limits the objects that a resend creates. A compressed record can have millions of headers. */
-const maxResentHeaders = 1000;
 
 export function addRecordRoutes(app: FastifyInstance, context: AdminContext): void {
   const decoderOf: RecordContext['decoderOf'] = (request) =>
@@ -50,7 +48,6 @@ export function addRecordRoutes(app: FastifyInstance, context: AdminContext): vo
     allowAutoTopicCreation: false,
   });
   addWriteRoutes(app, context, producer);
-  addReplayRoute(app, context, producer);
 }
 
 function addReadRoutes(app: FastifyInstance, { kafka, decoderOf, limited }: RecordContext): void {
@@ -76,6 +73,20 @@ function addReadRoutes(app: FastifyInstance, { kafka, decoderOf, limited }: Reco
       response: RecordPage,
     }),
     ({ params, body }, reply) => read(reply, params.topic, body),
+  );
+  app.post<OfTopic & { Body: ExportQuery }>(
+    '/topics/:topic/export',
+    describe({
+      summary: 'Export records in offset order, a few megabytes at a time',
+      needs: 'READ TOPIC',
+      audit: 'never',
+      body: ExportQuery,
+      response: ExportPage,
+    }),
+    (request, reply) =>
+      limited(reply, (signal) =>
+        exportRecords({ kafka, decoder: decoderOf(request), signal }, { ...request.body, ...request.params }),
+      ),
   );
   app.get<{ Params: RecordPart }>(
     '/topics/:topic/records/:partition/:offset/:part',
@@ -149,7 +160,9 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext, producer: P
       const { params, body } = request;
       await fetchTopic(kafka.cluster, params.topic);
       const [key, value] = await limited(reply, () => Promise.all([encode(request, 'key'), encode(request, 'value')]));
-      const record = { key, value, headers: body.headers, partition: body.partition };
+      const listed = (body.headerList ?? []).map((header) => [header.name, header.value] as const);
+      const headers = [...Object.entries(body.headers ?? {}), ...listed];
+      const record = { key, value, headers, partition: body.partition };
       producer.setCompression('none');
       const { partition, offset } = await producer.send(params.topic, record);
       return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
@@ -157,13 +170,22 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext, producer: P
   );
   app.post<OfTopic & { Body: Resend }>(
     '/topics/:topic/resend',
-    describe({ ...written, summary: 'Produce a copy of a record with a new timestamp', audit: 'body', body: Resend }),
+    describe({
+      ...written,
+      summary: 'Produce a copy of a record with a new timestamp',
+      conditions: 'sourceId',
+      audit: 'body',
+      body: Resend,
+    }),
     async (request, reply) => {
       const { topic } = request.params;
       const { source, partition: target = source.topic === topic ? source.partition : undefined } = request.body;
       const rejection = viewerOf(request).reject({ operation: 'READ', on: 'TOPIC' }, source.topic);
       if (rejection !== undefined) return sendProblem(reply, rejection);
       await fetchTopic(kafka.cluster, topic);
+      await checkExpected(request, `Topic ${source.topic}`, async () => ({
+        sourceId: (await fetchTopic(kafka.cluster, source.topic)).topicId,
+      }));
       const { partition, offset } = await limited(reply, async () => {
         const copy = copyOf(request, await readRecord(kafka, source), () => true);
         producer.setCompression(codecForCopies([copy]));
@@ -172,61 +194,4 @@ function addWriteRoutes(app: FastifyInstance, context: AdminContext, producer: P
       return reply.code(201).send({ partition, offset } satisfies WrittenRecord);
     },
   );
-}
-
-function addReplayRoute(app: FastifyInstance, { kafka, viewerOf, limited }: AdminContext, producer: Producer): void {
-  app.post<OfTopic & { Body: Replay }>(
-    '/topics/:topic/replay',
-    describe({
-      summary: 'Copy records to this topic without their dead-letter headers. The originals remain',
-      needs: 'WRITE TOPIC',
-      audit: 'body',
-      body: Replay,
-      response: Replayed,
-    }),
-    async (request, reply) => {
-      const { topic } = request.params;
-      const { source, sourceId, records } = request.body;
-      const rejection = viewerOf(request).reject({ operation: 'READ', on: 'TOPIC' }, source);
-      if (rejection !== undefined) return sendProblem(reply, rejection);
-      if (topic === source) {
-        throw new RequestError(400, 'INVALID_REQUEST', `Cannot replay the records of ${source} into the same topic`);
-      }
-      await fetchTopic(kafka.cluster, topic);
-      const { topicId } = await fetchTopic(kafka.cluster, source);
-      if (topicId !== (sourceId ?? topicId)) {
-        throw new RequestError(
-          409,
-          'INCONSISTENT_TOPIC_ID',
-          `Topic ${source} was recreated after the preview. Reload the page`,
-        );
-      }
-      return await limited(reply, async (): Promise<Replayed> => {
-        let count = 0;
-        for (const [partition, positions] of Map.groupBy(records, (record) => record.partition)) {
-          const offsets = positions.map(({ offset }) => offset);
-          for await (const originals of readRecordsAt(kafka, { topic: source, partition }, offsets)) {
-            const copies = originals.map((one) => copyOf(request, one, (name) => !isDeadLetterHeader(name)));
-            producer.setCompression(codecForCopies(copies));
-            if (copies.length > 0) await producer.send(topic, copies);
-            count += copies.length;
-          }
-        }
-        return { count };
-      });
-    },
-  );
-}
-
-/** Returns a record to produce, and charges its size to the request's quota. */
-function copyOf(request: FastifyRequest, { key, value, headers }: BatchRecord, keepsHeader: (name: string) => boolean) {
-  if (headers.length > maxResentHeaders) {
-    const detail = `Cannot resend a record with ${headers.length} headers: the limit is ${maxResentHeaders}`;
-    throw new RequestError(400, 'INVALID_RECORD', detail);
-  }
-  const pairs = Array.from(headers, (header) => [header.key.toString(), header.value] as const);
-  const kept = pairs.filter(([name]) => keepsHeader(name));
-  const bytes = [key, value, ...kept.flat()].reduce((sum, part) => sum + (part?.length ?? 0), 0);
-  countCopiedBytes(request, bytes);
-  return { key, value, headers: kept };
 }

@@ -34,6 +34,8 @@ export interface BrokerState {
   readonly history: () => Promise<{ readonly events: readonly ClusterEvent[]; readonly since: number }>;
   readonly brokerChanges: () => Promise<BrokerChanges>;
   readonly remoteLogsOf: RemoteLogLookup;
+  /** Returns the SASL users that the broker's configuration defines. */
+  readonly configuredUsers: () => Promise<readonly string[]>;
 }
 
 interface ApiCaller {
@@ -68,6 +70,8 @@ export interface RouteSpec extends Pick<Permission, 'isGrantedOnCluster'> {
    * records. `never` is for a POST request that only reads.
    */
   readonly audit?: 'body' | 'never' | undefined;
+  /** The conditions that the route checks with `checkExpected`, for its description. */
+  readonly conditions?: string;
   readonly params?: TSchema;
   readonly body?: TSchema;
   readonly query?: TSchema;
@@ -84,6 +88,7 @@ export function describe(spec: RouteSpec): RouteShorthandOptions {
   const content = contentType === undefined ? response : { content: { [contentType]: { schema: response } } };
   const schema = {
     summary,
+    ...(spec.conditions !== undefined && { description: `Conditions for Tidelog-Expected: ${spec.conditions}` }),
     ...(params && { params }),
     ...(body && { body }),
     ...(querystring && { querystring }),

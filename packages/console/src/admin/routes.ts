@@ -27,8 +27,11 @@ import { addBalancerRoutes } from './balancer-routes.ts';
 import { BrokerEvents } from './broker-events.ts';
 import { visibleFindings } from './cluster-health.ts';
 import { readCluster } from './cluster-view.ts';
-import { previewConfigs, readConfigs } from './configs.ts';
+import { checkTopicIds } from './conditions.ts';
+import { alterConfigs, previewConfigs, readConfigs } from './configs.ts';
 import { addGroupRoutes } from './group-routes.ts';
+import { deduplicateRequests } from './repeated-requests.ts';
+import { addReplayRoutes } from './replay-routes.ts';
 import { sendProblem } from './replies.ts';
 import { addQueueRoutes } from './queue-routes.ts';
 import { addReassignmentRoutes } from './reassignment-routes.ts';
@@ -94,11 +97,14 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
     if (rejection === undefined) done();
     else sendProblem(reply, rejection);
   });
+  deduplicateRequests(app, callerOf);
+  checkTopicIds(app, kafka);
   addClusterRoutes(app, context);
   addBrokerConfigRoutes(app, context);
   addTopicRoutes(app, context);
   addTopicConfigRoutes(app, context);
   addRecordRoutes(app, context);
+  addReplayRoutes(app, context);
   addSchemaRoutes(app, context);
   addGroupRoutes(app, context);
   addQueueRoutes(app, context);
@@ -171,16 +177,14 @@ function addBrokerConfigRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   app.patch<{ Params: { broker: string }; Body: ConfigChanges }>(
     '/brokers/:broker/configs',
     describe({
-      summary: 'Alter the dynamic configuration of a broker',
+      summary: 'Alter the dynamic configuration of a broker, or with the ID "default" that of all brokers',
+      conditions: 'overrides',
       needs: 'ALTER_CONFIGS CLUSTER',
       body: ConfigChanges,
       response: configs,
     }),
-    async ({ params, body }) => {
-      const broker = brokerId(params.broker);
-      await admin.alterConfig({ broker }, body);
-      return await readConfigs(admin, { broker });
-    },
+    (request) =>
+      alterConfigs(admin, request, { resource: { broker: brokerId(request.params.broker) }, configs: request.body }),
   );
   app.post<{ Params: { broker: string }; Body: ConfigChanges }>(
     '/brokers/:broker/configs/preview',
@@ -198,9 +202,10 @@ function addBrokerConfigRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminC
   );
 }
 
-function brokerId(text: string): number {
+function brokerId(text: string): number | null {
+  if (text === 'default') return null;
   if (/^\d+$/.test(text)) return Number(text);
-  throw new KafkaError('INVALID_REQUEST', `Invalid broker ID "${text}": expected a number`);
+  throw new KafkaError('INVALID_REQUEST', `Invalid broker ID "${text}": expected a number or "default"`);
 }
 
 /** Merges the events of all brokers into one timeline, restricted to what the viewer is authorized to see. */

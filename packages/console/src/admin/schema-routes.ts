@@ -2,10 +2,11 @@
  * Admin API routes for the schema registry. They check the user's ACLs themselves, because an external registry
  * sees only the console's credentials.
  */
+import { parseName } from '@tidelog/base/typed-input';
 import { count } from '@tidelog/operations/views';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
-import { RequestError } from '../api/request-error.ts';
+import { parsed, RequestError } from '../api/request-error.ts';
 import {
   Compatibility,
   ExampleRecord,
@@ -17,6 +18,7 @@ import {
 } from '../api/schemas.ts';
 import { topicOfSubject } from '../core/schema-text.ts';
 import type { SchemaRegistry } from '../decoders/schema-registry.ts';
+import { checkExpected } from './conditions.ts';
 import { describe, type AdminContext } from './route.ts';
 import type { Viewer } from './viewer.ts';
 
@@ -113,6 +115,7 @@ function addRegistrationRoutes(app: FastifyInstance, { requireRegistry, viewerOf
     '/subjects/:subject/versions',
     describe({
       summary: 'Register a schema, unless the subject already has it',
+      conditions: 'exists, latestVersion',
       needs: 'WRITE TOPIC',
       body: NewSchema,
       response: RegisteredVersion,
@@ -121,7 +124,15 @@ function addRegistrationRoutes(app: FastifyInstance, { requireRegistry, viewerOf
       checkReferences(request);
       return limited(reply, async (): Promise<RegisteredVersion> => {
         const registry = requireRegistry(request);
-        const path = `subjects/${encodeURIComponent(request.params.subject)}`;
+        const subject = parsed(parseName, request.params.subject);
+        const path = `subjects/${encodeURIComponent(subject)}`;
+        await checkExpected(request, `Subject ${subject}`, async () => {
+          const versions = await registry.read<number[]>(`${path}/versions`).catch((error: unknown) => {
+            if (error instanceof RequestError && error.statusCode === 404) return [];
+            throw error;
+          });
+          return { exists: versions.length > 0, latestVersion: versions.at(-1) };
+        });
         await registry.post(`${path}/versions`, request.body);
         const { version, id } = await registry.post<RegisteredVersion>(path, request.body);
         return { version, id };

@@ -12,17 +12,19 @@ import {
 } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
-import { EmptiedTopic } from '../api/records.ts';
+import { EmptiedTopic, RecordDeletion } from '../api/records.ts';
 import { RequestError } from '../api/request-error.ts';
 import { compactedTopicText } from '../core/cleanup-policy.ts';
-import { previewConfigs, readConfigs } from './configs.ts';
+import { checkExpected } from './conditions.ts';
+import { alterConfigs, previewConfigs, readConfigs } from './configs.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 interface OfTopic {
   Params: { topic: string };
 }
 
-export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }: AdminContext): void {
+export function addTopicRoutes(app: FastifyInstance, context: AdminContext): void {
+  const { kafka, viewerOf, state } = context;
   const { admin } = kafka;
   app.get(
     '/topics',
@@ -63,25 +65,57 @@ export function addTopicRoutes(app: FastifyInstance, { kafka, viewerOf, state }:
       return {};
     },
   );
+  addContentRoutes(app, context);
+}
+
+function addContentRoutes(app: FastifyInstance, { kafka, state }: AdminContext): void {
+  const deletion = { needs: 'DELETE TOPIC', response: EmptiedTopic } as const;
   app.delete<OfTopic>(
     '/topics/:topic/records',
-    describe({ summary: 'Delete all records of a topic', needs: 'DELETE TOPIC', response: EmptiedTopic }),
+    describe({ ...deletion, summary: 'Delete all records of a topic' }),
     ({ params }) => emptyTopic(kafka, params.topic),
+  );
+  app.post<OfTopic & { Body: RecordDeletion }>(
+    '/topics/:topic/records/delete',
+    describe({
+      ...deletion,
+      summary: 'Delete the records of a topic up to given offsets',
+      audit: 'body',
+      body: RecordDeletion,
+    }),
+    ({ params, body }) => emptyTopic(kafka, params.topic, body.before),
   );
   app.post<OfTopic & { Body: PartitionCount }>(
     '/topics/:topic/partitions',
-    describe({ summary: 'Add partitions to a topic', needs: 'ALTER TOPIC', body: PartitionCount, response: TopicView }),
-    async ({ params, body }) => {
-      await admin.createPartitions({ [params.topic]: body.count });
-      return await readTopic(kafka, params.topic, state.remoteLogsOf);
+    describe({
+      summary: 'Add partitions to a topic',
+      conditions: 'partitions',
+      needs: 'ALTER TOPIC',
+      body: PartitionCount,
+      response: TopicView,
+    }),
+    async (request) => {
+      const { topic } = request.params;
+      await checkExpected(request, `Topic ${topic}`, async () => ({
+        partitions: (await fetchTopic(kafka.cluster, topic)).partitions.length,
+      }));
+      await kafka.admin.createPartitions({ [topic]: request.body.count });
+      return await readTopic(kafka, topic, state.remoteLogsOf);
     },
   );
 }
 
 /** Sends DeleteRecords for every partition, and changes no setting. */
-async function emptyTopic({ admin, cluster }: Kafka, name: string): Promise<EmptiedTopic> {
+async function emptyTopic(
+  { admin, cluster }: Kafka,
+  name: string,
+  before?: RecordDeletion['before'],
+): Promise<EmptiedTopic> {
   const partitions = partitionsOfTopic(await fetchTopic(cluster, name));
-  const { failures } = await settle(admin.deleteRecords(nestPartitions(partitions, () => Infinity)));
+  const offsets = nestPartitions(partitions, ({ partition }) =>
+    before === undefined ? Infinity : (before[partition] ?? 0),
+  );
+  const { failures } = await settle(admin.deleteRecords(offsets));
   const errors = Object.values(failures);
   const [first] = errors;
   if (first === undefined) return { partitions: partitions.length };
@@ -102,14 +136,14 @@ export function addTopicConfigRoutes(app: FastifyInstance, { kafka, viewerOf }: 
     '/topics/:topic/configs',
     describe({
       summary: 'Alter the configuration of a topic',
+      conditions: 'overrides',
       needs: 'ALTER_CONFIGS TOPIC',
       body: ConfigChanges,
       response: configs,
     }),
-    async ({ params, body }) => {
-      await fetchTopic(cluster, params.topic);
-      await admin.alterConfig(params, body);
-      return await readConfigs(admin, params);
+    async (request) => {
+      await fetchTopic(cluster, request.params.topic);
+      return await alterConfigs(admin, request, { resource: request.params, configs: request.body });
     },
   );
   app.post<OfTopic & { Body: ConfigChanges }>(

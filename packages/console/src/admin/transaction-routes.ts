@@ -1,5 +1,6 @@
 /** Admin API routes that list and abort open transactions. */
 import {
+  ongoingTransactionOf,
   readOpenTransactions,
   transactionsView,
   type OpenTransactions,
@@ -9,6 +10,7 @@ import { TransactionsView } from '@tidelog/operations/views';
 import type { FastifyInstance } from 'fastify';
 import { RequestError } from '../api/request-error.ts';
 import { HangingTransaction } from '../api/transactions.ts';
+import { checkExpected } from './conditions.ts';
 import { describe, emptyResponse, type AdminContext } from './route.ts';
 
 export function addTransactionRoutes(app: FastifyInstance, { kafka, viewerOf }: AdminContext): void {
@@ -32,12 +34,17 @@ export function addTransactionRoutes(app: FastifyInstance, { kafka, viewerOf }: 
     '/transactions/:transactionalId/terminate',
     describe({
       summary: 'Abort the open transaction of a transactional ID and fence its producer',
+      conditions: 'transaction',
       needs: 'WRITE TRANSACTIONAL_ID',
       response: emptyResponse,
     }),
-    async ({ params: { transactionalId } }) => {
-      // Check that the ID exists, because fencing would create it.
-      await kafka.admin.describeTransactions([transactionalId]);
+    async (request) => {
+      const { transactionalId } = request.params;
+      // This also checks that the ID exists, because fencing would create it.
+      const found = (await kafka.admin.describeTransactions([transactionalId]))[transactionalId];
+      await checkExpected(request, 'This transaction', async () => ({
+        transaction: found && ongoingTransactionOf(found),
+      }));
       await kafka.admin.fenceProducers([transactionalId]);
       return {};
     },

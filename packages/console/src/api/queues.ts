@@ -57,17 +57,18 @@ export type JobPage = Shape<typeof JobPage>;
 export const ScheduleQuery = Type.Pick(JobQuery, ['limit', 'after']);
 export type ScheduleQuery = Shape<typeof ScheduleQuery>;
 
+const ScheduleView = Type.Object({
+  id: Type.String(),
+  cron: Type.Optional(Type.String()),
+  timeZone: Type.Optional(Type.String()),
+  everyMs: Type.Optional(count()),
+  nextAt: Type.Optional(time('The next occurrence')),
+  job: Type.Optional(Type.Pick(JobView, ['name', 'priority', 'value'], { description: 'Requires READ on the topic' })),
+});
+export type ScheduleView = Shape<typeof ScheduleView>;
+
 export const SchedulePage = Type.Object({
-  schedules: Type.Array(
-    Type.Object({
-      id: Type.String(),
-      cron: Type.Optional(Type.String()),
-      timeZone: Type.Optional(Type.String()),
-      everyMs: Type.Optional(count()),
-      nextAt: Type.Optional(time('The next occurrence')),
-    }),
-    { description: 'Ordered by ID' },
-  ),
+  schedules: Type.Array(ScheduleView, { description: 'Ordered by ID' }),
   next: JobPage.properties.next,
 });
 export type SchedulePage = Shape<typeof SchedulePage>;
@@ -78,6 +79,7 @@ export const Redrive = Type.Object(
       Type.Integer({ minimum: 1, maximum: maxRedriven, description: 'Redrives this many of the oldest dead jobs' }),
     ),
     ids: Type.Optional(Type.Array(id, { minItems: 1, maxItems: maxRedriven, description: 'Redrives these dead jobs' })),
+    diedUntil: Type.Optional(time('With ids, skips the jobs that died after this time')),
   },
   { ...closed, description: 'Requires either max or ids' },
 );
@@ -93,6 +95,9 @@ export const NewJob = Type.Object(
     id: Type.Optional(id),
     replace: Type.Optional(Type.Boolean({ description: 'Takes the place of an unfinished job with the ID' })),
     delayMs: Type.Optional(count()),
+    copyOf: Type.Optional(
+      Type.String({ description: 'The job whose headers, attempts and backoff to use. Requires READ' }),
+    ),
     headers: Type.Optional(Type.Record(Type.String(), Type.String())),
   },
   closed,
@@ -105,6 +110,9 @@ export const NewSchedule = Type.Object(
     cron: Type.Optional(Type.String()),
     timeZone: Type.Optional(Type.String()),
     everyMs: Type.Optional(count()),
+    keepsOptions: Type.Optional(
+      Type.Boolean({ description: 'Keeps the headers, attempts and backoff of the existing schedule' }),
+    ),
   },
   { ...closed, description: 'Requires either cron or everyMs' },
 );

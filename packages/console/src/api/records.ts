@@ -1,5 +1,15 @@
 /** The admin API's schemas for reading and producing records. */
-import { count, oneOf, orNull, textOrNull, time, type Shape } from '@tidelog/operations/views';
+import {
+  count,
+  oneOf,
+  orNull,
+  RejectedRecord,
+  ReplaySelection,
+  ReplayState,
+  textOrNull,
+  time,
+  type Shape,
+} from '@tidelog/operations/views';
 import { Type } from 'typebox';
 
 const size = count('The size in bytes before truncation');
@@ -95,6 +105,11 @@ export const NewRecord = Type.Object(
     value: textOrNull(),
     partition: Type.Optional(count('The partition to produce to. By default the partitioner chooses it from the key')),
     headers: Type.Optional(Type.Record(Type.String(), Type.String())),
+    headerList: Type.Optional(
+      Type.Array(Type.Object({ name: Type.String(), value: Type.String() }), {
+        description: 'Further headers, whose names can repeat',
+      }),
+    ),
     keyMessage: Type.Optional(Type.String({ description: 'The Protobuf message type, if the schema has several' })),
     valueMessage: Type.Optional(Type.String({ description: 'The Protobuf message type, if the schema has several' })),
     ignoreSchemas: Type.Optional(Type.Boolean({ description: 'Writes the text as is, even if it has a subject' })),
@@ -115,14 +130,40 @@ export const Resend = Type.Object(
 );
 export type Resend = Shape<typeof Resend>;
 
+const source = Type.String({ description: 'The topic to copy from. Requires READ on it' });
+
+export const ReplayQuery = Type.Object({ source, selection: ReplaySelection }, { additionalProperties: false });
+export type ReplayQuery = Shape<typeof ReplayQuery>;
+
+export const ReplayStatus = Type.Object(
+  {
+    targetId: Type.String(),
+    state: Type.Optional(ReplayState),
+  },
+  { description: '`state` is absent if the caller lacks the permissions for a transactional replay' },
+);
+export type ReplayStatus = Shape<typeof ReplayStatus>;
+
 export const Replay = Type.Object(
   {
-    source: Type.String({ description: 'The topic to copy from. Requires READ on it' }),
+    source,
     sourceId: Type.Optional(Type.String({ description: 'Rejects the request if the topic now has another ID' })),
     records: Type.Array(Type.Object({ partition: count(), offset: count() }, { additionalProperties: false }), {
       minItems: 1,
       maxItems: 500,
     }),
+    once: Type.Optional(
+      Type.Object(
+        { selection: ReplaySelection, lastCommit: ReplayState.properties.lastCommit },
+        {
+          description:
+            'Copies in transactions, and only the records after the stored position. Send them in offset order',
+        },
+      ),
+    ),
+    onRejected: Type.Optional(
+      oneOf(['fail', 'stop', 'skip'], 'What to do at a record that the target rejects. Defaults to fail'),
+    ),
   },
   { additionalProperties: false },
 );
@@ -130,8 +171,30 @@ export type Replay = Shape<typeof Replay>;
 
 export const Replayed = Type.Object({
   count: count('The number of copies. It omits the records that retention or compaction has deleted'),
+  copiedBefore: Type.Optional(count('The number of records before the stored position')),
+  unconfirmed: Type.Optional(count('The number of records that may have been copied twice')),
+  rejected: Type.Optional(
+    Type.Array(RejectedRecord, { description: 'Ordered by partition and offset, like the copies' }),
+  ),
 });
 export type Replayed = Shape<typeof Replayed>;
+
+export const ExportQuery = Type.Omit(RecordQuery, ['from', 'limit']);
+export type ExportQuery = Shape<typeof ExportQuery>;
+
+export const ExportPage = Type.Object({
+  lines: Type.String({ description: 'The original bytes of the records, as input for tidelog produce --json-lines' }),
+  count: count('The number of lines'),
+  unreadable: RecordPage.properties.unreadable,
+  cursor: RecordPage.properties.cursor,
+});
+export type ExportPage = Shape<typeof ExportPage>;
+
+export const RecordDeletion = Type.Object(
+  { before: Type.Array(count(), { description: 'The first offset to keep in each partition, in partition order' }) },
+  { additionalProperties: false },
+);
+export type RecordDeletion = Shape<typeof RecordDeletion>;
 
 export const RecordPart = Type.Object({
   topic: Type.String(),

@@ -9,3 +9,12 @@ export class RequestError extends Error {
     this.code = code;
   }
 }
+
+/** Runs a parser of typed input, and turns its error into a response with status 400. */
+export function parsed<T>(parse: (text: string) => T, text: string): T {
+  try {
+    return parse(text);
+  } catch (error) {
+    throw new RequestError(400, 'INVALID_REQUEST', (error as Error).message);
+  }
+}

@@ -24,6 +24,9 @@ export const AclChange = Type.Object({ acls: Type.Array(AclView, { minItems: 1, 
 export type AclChange = Shape<typeof AclChange>;
 
 export const AclQuery = Type.Object({
+  principal: Type.Optional(
+    Type.String({ description: 'Return only the ACLs of exactly this principal and of User:*' }),
+  ),
   text: Type.Optional(Type.String({ description: 'Return only ACLs whose principal or resource name contains this' })),
 });
 export type AclQuery = Shape<typeof AclQuery>;

@@ -1,6 +1,6 @@
 /** Summarizes the state of job queues in one sentence. */
+import { countOf, countText, durationText, exactDurationText } from '@tidelog/base/format';
 import type { QueueStatus, QueueSummary } from '@tidelog/operations/views';
-import { countOf, countText, durationText } from './format.ts';
 
 export interface QueueState {
   readonly tone: 'good' | 'warn' | 'quiet';
@@ -50,7 +50,7 @@ export function verdictOnQueues(queues: readonly QueueSummary[]): Omit<QueueStat
 export function retentionText(state: string, { count, ageMs }: QueueStatus['retention']['dead']): string {
   if (count === 0) return `This queue does not keep ${state} jobs.`;
   const jobs = count === undefined ? `all ${state} jobs` : `the last ${countOf(count, `${state} job`)}`;
-  return `This queue keeps ${jobs}${ageMs === undefined ? '' : ` for ${durationText(ageMs)}`}.`;
+  return `This queue keeps ${jobs}${ageMs === undefined ? '' : ` for ${exactDurationText(ageMs)}`}.`;
 }
 
 export const figureText = (value: number | undefined): string => (value === undefined ? 'unknown' : countText(value));

@@ -1,6 +1,6 @@
 /** Describes a configuration value in readable units, such as `7 days` for `retention.ms=604800000`. */
+import { exactBytesText } from '@tidelog/base/format';
 import { exactDurationText, isSizeKey, unitMsOf, withoutUnit } from '@tidelog/base/units';
-import { bytesText, countOf, durationText } from './format.ts';
 
 /** Java's `Long.MAX_VALUE`, which Kafka uses to mean "no limit". */
 const longMax = '9223372036854775807';
@@ -9,8 +9,10 @@ export function settingText(name: string, value: string | null): string | undefi
   if (value === longMax || (value === '-1' && /retention|\.(ms|bytes)$/.test(name))) return 'no limit';
   const number = Number(value);
   if (value === null || value === '' || !(number > 0)) return undefined;
-  if (name.endsWith('.ms')) return number < 1000 ? `${number} ms` : durationText(number);
-  return name.endsWith('.bytes') ? bytesText(number) : undefined;
+  const unitMs = unitMsOf(name);
+  if (!Number.isSafeInteger(number)) return undefined;
+  if (unitMs !== undefined) return exactDurationText(number * unitMs);
+  return isSizeKey(name) ? exactBytesText(number) : undefined;
 }
 
 /** The value to save for the text in a field, or undefined if the text is invalid, and an explanation of either. */
@@ -21,7 +23,9 @@ export interface TypedSetting {
 
 export function typedSetting(name: string, text: string): TypedSetting {
   try {
-    const value = withoutUnit(name, text);
+    const isUnlimited = text.trim().toLowerCase() === 'no limit';
+    const unlimited = name.includes('retention') && !name.includes('delete.retention') ? '-1' : longMax;
+    const value = isUnlimited ? unlimited : withoutUnit(name, text);
     return { value, meaning: exactText(name, value.trim()) };
   } catch (error) {
     return { value: undefined, meaning: (error as Error).message.replace(/^i/, 'I') };
@@ -36,5 +40,5 @@ function exactText(name: string, value: string): string {
     return `Accepts a unit, as in ${unitMs === undefined ? '500MB or 10GiB' : '30m, 12h or 7d'}`;
   const number = Number(value);
   if (unitMs !== undefined) return exactDurationText(number * unitMs);
-  return number < 1000 ? countOf(number, 'byte') : `${bytesText(number)} (${countOf(number, 'byte')})`;
+  return exactBytesText(number);
 }

@@ -22,6 +22,7 @@ export function adminOptions(): AdminOptions {
     history: new EventHistory(),
     drained: () => new Set(),
     remoteLogsOf: () => new Map(),
+    configuredUsers: () => [],
     maxMemoryBytes: () => 384 * 1024 * 1024,
     security: {},
   };
@@ -32,6 +33,7 @@ export function brokerState(history: EventHistory = new EventHistory()): BrokerS
   return {
     history: () => Promise.resolve(history),
     brokerChanges: () => Promise.resolve({ drained: new Set(), changedAt: history.changedAt }),
+    configuredUsers: () => Promise.resolve([]),
     remoteLogsOf: () => Promise.resolve(new Map()),
   };
 }

@@ -45,6 +45,8 @@ export interface BackendOptions {
   readonly drained: () => ReadonlySet<number>;
   /** Returns the tiered part of each partition of a topic that has one. */
   readonly remoteLogsOf: (topicId: Uuid) => ReadonlyMap<number, RemoteLog>;
+  /** Returns the SASL users that the node's configuration defines. */
+  readonly configuredUsers: () => string[];
   /** The TLS and SASL settings for connecting to the broker. */
   readonly security: ConnectionSecurity;
   /** admin.max.memory.bytes */
@@ -201,6 +203,7 @@ export class BackendProxy {
       historyStart: () => history.since,
       brokerChanges: () => ({ drained: drained(), changedAt: history.changedAt }),
       remoteLogsOf,
+      configuredUsers: this.#options.configuredUsers,
       callRegistry: (url, context, body) => must(this.#options.builtInRegistry)(url, context, body),
     } satisfies Partial<BrokerFunctions>;
   }

@@ -44,6 +44,7 @@ export class BrokerLink {
         since: await broker.call('historyStart'),
       }),
       brokerChanges: () => broker.call('brokerChanges'),
+      configuredUsers: () => broker.call('configuredUsers'),
       remoteLogsOf: (topicId) => broker.call('remoteLogsOf', topicId),
     };
     this.authorizer = {

@@ -55,6 +55,7 @@ export interface BrokerFunctions {
   historyStart(): Millis;
   brokerChanges(): BrokerChanges;
   remoteLogsOf(topicId: string): ReadonlyMap<number, RemoteLog>;
+  configuredUsers(): string[];
   callRegistry: BuiltInRegistry;
   /** Returns whether the credentials of a request are still valid, and the current version of the ACLs. */
   recheck(requestId: number): { readonly isValid: boolean; readonly aclVersion: number };

@@ -1,5 +1,13 @@
 /** Finds the open transactions, by comparing the state of the coordinators with that of the partitions (KIP-664). */
-import { flattenPartitions, partitionName, partitionsByTopic, settle, type Admin, type Kafka } from '@tidelog/client';
+import {
+  flattenPartitions,
+  partitionName,
+  partitionsByTopic,
+  settle,
+  type Admin,
+  type Kafka,
+  type TransactionDescription,
+} from '@tidelog/client';
 import { transactionTopic, type TopicPartition } from '@tidelog/base';
 import type { OpenTransaction, TransactionPartition, TransactionsView } from '../views/transactions.ts';
 import { hangingAmong, type KnownTransactions, type PartitionProducer } from './core/hanging-transactions.ts';
@@ -66,6 +74,16 @@ function identityOf(producer: PartitionProducer): string {
   return `${partitionName(producer)} ${producer.producerId} ${producer.openSinceOffset}`;
 }
 
+/** Identifies the ongoing transaction of a transactional ID, or returns undefined if it has none. */
+export function ongoingTransactionOf({
+  state,
+  producerId,
+  producerEpoch,
+  startedAt,
+}: TransactionDescription): string | undefined {
+  return state === 'Ongoing' ? `${producerId}-${producerEpoch}-${startedAt?.getTime()}` : undefined;
+}
+
 export function transactionsView(found: OpenTransactions, viewer: TransactionVisibility): TransactionsView {
   const { known, producers, unmatched, areCoordinatorsAvailable, ends, unavailable } = found;
   const starts = new Map(producers.map((one) => [`${partitionName(one)} ${one.producerId}`, one.openSinceOffset]));
@@ -79,11 +97,13 @@ export function transactionsView(found: OpenTransactions, viewer: TransactionVis
     time ? Math.max(0, Date.now() - time.getTime()) : undefined;
   const tracked = Object.entries(known)
     .filter(([id, { state }]) => openStates.includes(state) && viewer.canDescribeId(id))
-    .map(([transactionalId, { producerId, state, startedAt, timeoutMs, partitions: byTopic }]): OpenTransaction => {
+    .map(([transactionalId, description]): OpenTransaction => {
+      const { producerId, state, startedAt, timeoutMs, partitions: byTopic } = description;
+      const transaction = ongoingTransactionOf(description);
       const partitions = Object.entries(byTopic)
         .filter(([topic]) => viewer.canDescribeTopic(topic))
         .flatMap(([topic, numbers]) => numbers.map((partition) => partitionView(producerId, { topic, partition })));
-      return { transactionalId, producerId, state, ageMs: ageOf(startedAt), timeoutMs, partitions };
+      return { transactionalId, producerId, transaction, state, ageMs: ageOf(startedAt), timeoutMs, partitions };
     });
   const untracked = unmatched
     .filter(({ topic }) => viewer.canReadTopic(topic))

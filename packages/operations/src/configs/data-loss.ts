@@ -15,11 +15,10 @@ import {
   type ConfigChange,
   type StricterRule,
 } from './core/cleanup-change.ts';
-import { lossWarning } from './core/loss-estimate.ts';
+import { imminentMs, lossWarning } from './core/loss-estimate.ts';
 
 export interface LossOptions {
   readonly visibility: Visibility;
-  readonly bytesText: (bytes: number) => string;
 }
 
 interface AffectedTopic {
@@ -41,7 +40,7 @@ export async function readLossWarnings(kafka: Kafka, change: ConfigChange, optio
   try {
     const affected = await findAffected(kafka, change);
     const visible = affected.filter(({ topic }) => options.visibility.canDescribe('TOPIC', topic.name));
-    const warnings = await estimate(kafka, visible, options);
+    const warnings = await estimate(kafka, visible);
     const omitted = warnings.splice(maxWarnings).length;
     if (omitted > 0) warnings.push(`The change has ${counted(omitted, 'more such effect')} on other topics.`);
     if (visible.length < affected.length) warnings.push(hiddenTopicsWarning);
@@ -113,7 +112,7 @@ function configEntryOf(config: ResponseOf<typeof DescribeConfigs>['results'][num
   return { value: config.value, source: sourceOf(config.configSource), synonyms };
 }
 
-async function estimate(kafka: Kafka, affected: readonly AffectedTopic[], options: LossOptions): Promise<string[]> {
+async function estimate(kafka: Kafka, affected: readonly AffectedTopic[]): Promise<string[]> {
   if (affected.length === 0) return [];
   const { admin, cluster } = kafka;
   const partitionsOf = (some: readonly AffectedTopic[]) =>
@@ -126,8 +125,11 @@ async function estimate(kafka: Kafka, affected: readonly AffectedTopic[], option
   const warnings: string[] = [];
   const byRetention = Map.groupBy(affected, ({ rule }) => (rule.kind === 'age' ? rule.retentionMs : undefined));
   for (const [retentionMs, group] of byRetention) {
-    const cutoff = retentionMs === undefined ? undefined : dateOf(cluster.world.clock.wall() - retentionMs);
-    const firstKept = cutoff && (await readOffsets(admin, partitionsOf(group), cutoff));
+    const keptAfter = async (ms: number) => {
+      if (retentionMs === undefined) return undefined;
+      return await readOffsets(admin, partitionsOf(group), dateOf(cluster.world.clock.wall() + ms - retentionMs));
+    };
+    const [firstKept, firstLasting] = await Promise.all([keptAfter(0), keptAfter(imminentMs)]);
     for (const { topic, rule, isTiered } of group) {
       const partitions = topic.partitions.map(({ partition, leaderId }) => {
         const name = partitionName({ topic: topic.name, partition });
@@ -137,10 +139,11 @@ async function estimate(kafka: Kafka, affected: readonly AffectedTopic[], option
           startOffset: starts.get(name),
           endOffset: ends.get(name),
           firstKeptOffset: firstKept?.get(name),
+          firstLastingOffset: firstLasting?.get(name),
           bytes,
         };
       });
-      const warning = lossWarning({ topic: topic.name, rule, partitions, bytesText: options.bytesText });
+      const warning = lossWarning({ topic: topic.name, rule, partitions });
       if (warning !== undefined) warnings.push(warning);
     }
   }

@@ -51,7 +51,15 @@ export const PlanPreview = Type.Object({
   inProgress: count('The reassignments that have already started'),
   newReplicas: count('The replicas that would be copied to another broker'),
   bytes: count('The total size of the new replicas'),
-  brokers: Type.Array(Type.Object({ nodeId: count(), rack: textOrNull(), before: BrokerLoad, after: BrokerLoad })),
+  brokers: Type.Array(
+    Type.Object({
+      nodeId: count(),
+      rack: textOrNull(),
+      leading: Type.Optional(count('The partitions that the broker leads now')),
+      before: BrokerLoad,
+      after: BrokerLoad,
+    }),
+  ),
   totals: Type.Array(BalancerWork),
   waits: Type.Array(BalancerWait),
 });

@@ -50,6 +50,7 @@ const BrokerView = Type.Object({
 export type BrokerView = Shape<typeof BrokerView>;
 
 export const ClusterView = Type.Object({
+  isRestricted: Type.Boolean({ description: 'True if the counts may omit topics that the caller may not describe' }),
   clusterId: Type.String(),
   controllerId: Type.Integer({ description: 'The node ID of the active controller, or -1 if none is known' }),
   brokers: Type.Array(BrokerView),

@@ -36,3 +36,4 @@ export {
 } from './topics.ts';
 export { NewReassignment, ReassignedPartition, ReassignmentView } from './reassignments.ts';
 export { TransactionsView, type OpenTransaction } from './transactions.ts';
+export { RejectedRecord, ReplaySelection, ReplayState } from './replay.ts';

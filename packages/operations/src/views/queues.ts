@@ -37,7 +37,11 @@ const QueueStatus = Type.Object(
 );
 export type QueueStatus = Shape<typeof QueueStatus>;
 
-export const QueueSummary = Type.Object({ name: Type.String(), status: Type.Optional(QueueStatus) });
+export const QueueSummary = Type.Object({
+  topicId: Type.Optional(Type.String({ description: 'Absent in a list' })),
+  name: Type.String(),
+  status: Type.Optional(QueueStatus),
+});
 export type QueueSummary = Shape<typeof QueueSummary>;
 
 export const QueueHistory = Type.Object({

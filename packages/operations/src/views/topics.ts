@@ -64,6 +64,7 @@ export const ConfigView = Type.Object({
     description: 'The value that applies without an override on this topic or broker',
   }),
   isReadOnly: Type.Boolean({ description: 'True if changing the key requires a broker restart' }),
+  isClusterWide: Type.Boolean({ description: 'True for a key of a broker that can have a default for all brokers' }),
   isSensitive: Type.Boolean(),
   documentation: Type.String(),
 });

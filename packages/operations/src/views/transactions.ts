@@ -13,6 +13,7 @@ export type TransactionPartition = Shape<typeof TransactionPartition>;
 const OpenTransaction = Type.Object({
   transactionalId: Type.Optional(Type.String({ description: 'Absent if no coordinator reports the transaction' })),
   producerId: count(),
+  transaction: Type.Optional(Type.String({ description: "Differs from that of the producer's next transaction" })),
   state: Type.String({
     description:
       'The state at the coordinator, such as Ongoing. Hanging if no coordinator knows the transaction, and Unknown ' +

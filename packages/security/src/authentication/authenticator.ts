@@ -113,7 +113,8 @@ export class Authenticator {
 
   async #byPassword(pair: string): Promise<Caller | AuthenticationFailure> {
     const { users, failedDelayMs } = this.#options;
-    const colon = pair.indexOf(':');
+    // RFC 7617 allows no colon in a name. Such a name ends with a NUL character instead, as in SASL PLAIN.
+    const colon = pair.indexOf(pair.includes('\0') ? '\0' : ':');
     if (colon < 1) return { kind: 'invalid', reason: 'malformed Basic credentials' };
     const user = pair.slice(0, colon);
     if (users === undefined) return { kind: 'invalid', reason: 'no listener uses SASL', user };

@@ -92,12 +92,12 @@ export class NodeSasl {
     if (path === null) return;
     this.#watch = watchUsersFile(this.#options, path, async (users) => {
       if (!this.#users.replaceFileUsers(users, this.#nodeUsers)) return;
-      const before = this.#staticUserNames();
+      const before = this.configuredUsers();
       await this.#loadStaticUsers();
       this.#notify();
       const isInMetadata = (user: string): boolean =>
         Object.values(scramNumbers).some((number) => this.#image.scram.get(number, user) !== undefined);
-      const after = this.#staticUserNames();
+      const after = this.configuredUsers();
       this.#onUsersDeleted?.([...before].filter((user) => !after.has(user) && !isInMetadata(user)));
       this.#options.logger.info({ path, users: users.size }, 'reloaded sasl.users.file');
     });
@@ -108,7 +108,14 @@ export class NodeSasl {
     this.#onUsersDeleted = listener;
   }
 
-  #staticUserNames(): Set<string> {
+  /** Returns the users that this node authenticates as, and whether its configuration defines them. */
+  nodeUsers(): { name: string; isConfigured: boolean }[] {
+    const configured = this.configuredUsers();
+    return Array.from(this.#nodeUsers, (name) => ({ name, isConfigured: configured.has(name) }));
+  }
+
+  /** Returns the users of `sasl.users.file`, `sasl.users` and the JAAS configuration. */
+  configuredUsers(): Set<string> {
     return new Set(this.#static.values().flatMap((users) => users.keys()));
   }
 

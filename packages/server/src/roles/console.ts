@@ -48,6 +48,7 @@ export function startConsole(
     history: events.history,
     drained,
     remoteLogsOf,
+    configuredUsers: () => [...parts.security.configuredUsers()],
     maxMemoryBytes: () => settings.current['admin.max.memory.bytes'],
     security,
     schemaRegistry: config.schemaRegistry,

@@ -2,20 +2,17 @@
  * Uses the web console as under the stress of an incident: double-clicks every button that changes something,
  * interrupts the bulk actions, and repairs records, jobs and offsets.
  */
-import { resolve } from 'node:path';
 import { Chunks } from '@tidelog/base';
 import { Kafka, routeTo, UnrecoverableError } from '@tidelog/client';
 import { buildBatch, Produce } from '@tidelog/protocol';
-import { createCluster, freePorts, type ClusterOptions, type TestCluster } from '@tidelog/testing';
+import { type TestCluster } from '@tidelog/testing';
 import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import { buildConsole } from '../../../../scripts/console.ts';
 import { launchChromium, violationsOf } from '../support/browser.ts';
+import { builtPage, patiently, startConsole } from '../support/console.ts';
 import { requireTools } from '../support/requirements.ts';
 
-const builtPage = resolve(import.meta.dirname, '../../../../packages/console/dist/page');
-/** This timeout only catches hangs, so it allows for a heavily loaded machine. */
-const patiently = { timeout: 120_000 };
 const settings = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
@@ -49,15 +46,6 @@ const button = (name: string | RegExp, scope: Page | Locator = page): Locator =>
 async function read(topic: string) {
   await using consumer = kafka.consumer({ topics: [topic], stopAtEnd: true });
   return await Array.fromAsync(consumer);
-}
-
-/** The broker that binds the port first serves the console. */
-async function startConsole(options: ClusterOptions): Promise<{ cluster: TestCluster; address: string }> {
-  const [port = 0] = await freePorts(1);
-  const url = `http://localhost:${port}`;
-  const started = await createCluster({ ...options, settings: { ...options.settings, 'admin.listeners': url } });
-  await vi.waitFor(() => fetch(url), patiently);
-  return { cluster: started, address: url };
 }
 
 async function open(path: string): Promise<void> {
@@ -167,7 +155,8 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     page.on('pageerror', (error) => pageErrors.push(error.message));
     page.on('request', (request) => {
       const isPreview =
-        /\/(search|preview|compatibility)$/.test(request.url()) || request.postData()?.includes('"dryRun":true');
+        /\/(search|preview|compatibility|export|replay\/(status|end))$/.test(request.url()) ||
+        request.postData()?.includes('"dryRun":true');
       if (request.method() !== 'GET' && isPreview !== true) changes.push(request.url());
     });
   });
@@ -297,7 +286,7 @@ describe('repairs in the web console', requireTools('chromium'), () => {
   test("a double click changes a topic's records, partitions, settings and schema once", async () => {
     await open('topics');
     await button('New topic').click();
-    await fill({ Name: 'clicked' });
+    await fill({ Name: 'clicked' }, dialog());
     await submit(button('Create'));
     await doubleClick(button('Produce record'), () => button('Produce').waitFor());
     await submit(button('Produce'));
@@ -345,13 +334,13 @@ describe('repairs in the web console', requireTools('chromium'), () => {
     await register('"long"');
   });
 
-  test("a double click saves or resets a broker's setting once", async () => {
+  test('a double click saves or resets a cluster-wide setting once', async () => {
     await open('brokers/1');
     await fill({ 'Search configuration': 'log.cleaner.backoff.ms' });
     await button(/^log.cleaner.backoff.ms/).click();
     await page.getByRole('textbox', { name: 'log.cleaner.backoff.ms' }).fill('20000');
-    await submit(button('Save'));
-    await page.getByText('1 overridden').waitFor();
+    await submit(button('Save for all brokers'));
+    await page.getByText('cluster default').waitFor();
     await button(/^log.cleaner.backoff.ms/).click();
     await submit(button(/^Reset to/));
   });

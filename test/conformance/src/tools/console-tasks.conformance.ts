@@ -18,7 +18,7 @@ const patiently = { timeout: 120_000 };
 
 const settings = {
   'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
-  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
   'sasl.mechanism.inter.broker.protocol': 'PLAIN',
   'listener.name.plaintext.plain.sasl.jaas.config':
     'PlainLoginModule required username="node" password="pw" user_node="pw" user_alice="pw" user_eve="pw";',
@@ -98,6 +98,41 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
     await browser?.close();
     await kafka?.close();
     await cluster?.[Symbol.asyncDispose]();
+  });
+
+  test('the overview does not present hidden topics or a hidden cluster as an error or as empty', async () => {
+    await open(alice, '');
+    await alice.getByText('You may not see the health of the cluster').waitFor();
+    expect(await alice.getByRole('alert').count()).toBe(0);
+    await checkLayout(alice);
+    await allow('a:b', undefined, 'DESCRIBE');
+    await kafka.admin.alterUserScramCredentials({ 'a:b': { password: 'pw' } });
+    const page = await signIn('a:b');
+    await page.getByText('Your ACLs can hide other topics').waitFor();
+    await page.close();
+  });
+
+  test('a user who may only describe a queue, a group or a subject sees them without their data', async () => {
+    await kafka.queue('private').schedule('nightly', { secret: 1 }, { everyMs: 5_400_000 });
+    await kafka.admin.alterConsumerGroupOffsets('watched', { private: 'earliest' });
+    await kafka.admin.createAcls([
+      { principal: 'User:alice', operation: 'DESCRIBE', resourceType: 'GROUP', resourceName: 'watched' },
+    ]);
+    await allow('alice', 'private', 'DESCRIBE');
+    await open(alice, 'queues/private/schedules');
+    await alice.getByText('Every 1 hour 30 minutes').waitFor();
+    expect(await alice.locator('main').innerText()).not.toMatch(/secret|Edit/);
+    await checkLayout(alice);
+    await open(alice, 'queues/private');
+    await alice.getByText('--operation READ --topic private').waitFor();
+    await open(alice, 'groups/watched');
+    await button(alice, 'Reset offsets').click();
+    await button(alice, 'Preview').click();
+    await alice.getByText('--operation READ --group watched').waitFor();
+    await open(alice, 'schemas/hidden-value');
+    await alice.getByText('--operation DESCRIBE --topic hidden').waitFor();
+    await open(eve, 'queues/private/schedules');
+    await eve.getByText('{"secret":1}').waitFor();
   });
 
   test('a retention accepts units, and needs a confirmation if it can delete records', async () => {
@@ -243,7 +278,7 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
       await open(page, 'topics/bills');
       await button(page, 'Produce record').click();
       await button(page, 'Start from schema').click();
-      await expect.poll(() => page.locator('textarea').inputValue(), patiently).toContain('"note": ""');
+      await expect.poll(() => page.locator('textarea[name=value]').inputValue(), patiently).toContain('"note": ""');
       await button(page, 'Produce').click();
     };
     await produceExample(eve);
@@ -336,16 +371,18 @@ describe('weekly tasks in the web console', requireTools('chromium'), () => {
       await expect.poll(() => page.getByLabel('Target topic').inputValue(), patiently).toBe(replay);
       return page.getByRole('dialog');
     };
-    await button(await preview(eve), 'Replay 600 dead letters').click();
+    const denied = await preview(eve);
     await eve.getByText(`--operation WRITE --topic ${replay}`).waitFor();
+    expect(await button(denied, 'Replay 600 dead letters').isDisabled()).toBe(true);
 
     const dialog = await preview(alice);
     await dialog.getByText('The originals remain').waitFor();
+    await dialog.getByText('This replay is at least once').waitFor();
     await kafka.producer().send(failed, letterOf(1201));
     await dialog.getByRole('checkbox', { name: '{"n":1}' }).uncheck();
     await checkLayout(alice);
     await button(dialog, 'Replay 599 dead letters').click();
-    await dialog.getByText('Replayed 599 of 599').waitFor();
+    await dialog.getByText('Replayed 599 of 599 dead letters, at least once').waitFor();
     await checkLayout(alice);
     const read = (topic: string) => Array.fromAsync(kafka.consumer({ topics: [topic], stopAtEnd: true }));
     const copies = (await read(replay)).map(({ key, headers }) => `${String(key)} ${JSON.stringify(headers)}`);

@@ -2,13 +2,17 @@
  * Tests the web console in a real browser by creating a topic, a record and a consumer group, as a new user would. Also
  * checks every page for accessibility with axe-core, and checks that record content is never interpreted as HTML.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { testNode } from '@tidelog/base';
 import { Kafka, UnrecoverableError } from '@tidelog/client';
 import { createCluster, freePorts, type TestCluster } from '@tidelog/testing';
 import type { Browser, Page, Route } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { buildConsole } from '../../../../scripts/console.ts';
 import { launchChromium, violationsOf } from '../support/browser.ts';
 import { requireTools } from '../support/requirements.ts';
@@ -55,9 +59,18 @@ describe('web console', requireTools('chromium'), () => {
     await cluster?.[Symbol.asyncDispose]();
   });
 
-  test('all files together are smaller than 200 KB', () => {
-    const sizes = readdirSync(builtPage).map((name) => gzipSync(readFileSync(join(builtPage, name))).length);
-    expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(200_000);
+  test('the first load is smaller than 200 KB', () => {
+    const loaded = new Set(['index.html']);
+    for (const name of loaded) {
+      // The page's own references, and the static imports of a script.
+      const references = readFileSync(join(builtPage, name), 'utf8').matchAll(
+        /(?:src=|href=|from|import)"(?:\.\/)?([\w-]+\.(?:js|css|svg))"/g,
+      );
+      for (const [, reference = ''] of references) loaded.add(reference);
+    }
+    const size = [...loaded].reduce((sum, name) => sum + gzipSync(readFileSync(join(builtPage, name))).length, 0);
+    expect([...loaded].filter((name) => name.startsWith('chunk-')).length).toBeGreaterThan(2);
+    expect(size).toBeLessThan(200_000);
   });
 
   test('creates a topic, produces a record and displays it escaped, on a small screen', async () => {
@@ -72,7 +85,7 @@ describe('web console', requireTools('chromium'), () => {
     await page.getByText('Ready for the first topic').waitFor();
     await page.getByRole('link', { name: 'Topics' }).click();
     await page.getByRole('button', { name: 'New topic' }).click();
-    await page.getByLabel('Name').fill('orders');
+    await page.getByRole('dialog').getByLabel('Name').fill('orders');
     await page.getByRole('button', { name: 'Create', exact: true }).click();
     await page.getByRole('button', { name: 'Produce record' }).click();
     await page.getByLabel('Value', { exact: true }).fill('{"item": "<img src=x onerror=alert(1)>"}');
@@ -162,7 +175,7 @@ describe('web console', requireTools('chromium'), () => {
     const submit = async (name: string, fields: Record<string, string> = {}): Promise<void> => {
       await page.getByRole('button', { name, exact: true }).press('Enter');
       const dialog = page.getByRole('dialog');
-      for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).fill(text);
+      for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(text);
       await dialog.locator('button.primary:enabled, button.solid:enabled').press('Enter');
       await dialog.waitFor({ state: 'hidden' });
     };
@@ -226,7 +239,7 @@ describe('web console', requireTools('chromium'), () => {
     );
     await page.goto(`${address}#/topics/numbers`);
     await page.getByRole('button', { name: 'Next' }).click();
-    await page.getByRole('button', { name: 'Download 10 records' }).waitFor();
+    await page.getByRole('button', { name: 'Record 0@0' }).waitFor();
     await page.getByLabel('Filter').fill('value.n = 42');
     await page.getByText('1 match on this page. Searched to the end').waitFor();
     await page.getByText(`tidelog consume numbers --filter 'value.n = 42' --exit`).waitFor();
@@ -269,6 +282,54 @@ describe('web console', requireTools('chromium'), () => {
       expect(await violationsOf(page)).toEqual([]);
     }
     expect(pageErrors).toEqual([]);
+  });
+
+  test('a user signs in with an OAuth token over HTTPS', async () => {
+    const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    using directory = mkdtempDisposableSync(join(tmpdir(), 'tidelog-jwks-'));
+    const keys = join(directory.path, 'keys.json');
+    writeFileSync(keys, JSON.stringify({ keys: [{ ...publicKey.export({ format: 'jwk' }), kid: 'k', alg: 'ES256' }] }));
+    const tokenFor = (aud: string): string => {
+      const claims = { sub: 'carol', aud, iss: 'https://issuer.example', exp: Math.floor(Date.now() / 1000) + 3600 };
+      const signed = [{ alg: 'ES256', kid: 'k' }, claims]
+        .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+        .join('.');
+      const signature = sign('sha256', Buffer.from(signed), { key: privateKey, dsaEncoding: 'ieee-p1363' });
+      return `${signed}.${signature.toString('base64url')}`;
+    };
+    const [port = 0] = await freePorts(1);
+    const secured = `https://localhost:${port}`;
+    await using _ = await createCluster({
+      settings: {
+        ...saslSettings,
+        'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER',
+        'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
+        'sasl.oauthbearer.expected.audience': 'kafka',
+        'sasl.oauthbearer.expected.issuer': 'https://issuer.example',
+        'ssl.keystore.type': 'PEM',
+        'ssl.keystore.key': testNode.key,
+        'ssl.keystore.certificate.chain': testNode.cert,
+        'admin.listeners': secured,
+      },
+    });
+    // Chromium does not know the CA of the tests.
+    await using tab = await browser.newPage({ ignoreHTTPSErrors: true });
+    await vi.waitFor(() => tab.goto(`${secured}/#/topics`), { timeout: 60_000 });
+    await tab.getByRole('button', { name: 'Use a token' }).click();
+    const results = {
+      'tok\u2026': 'only ASCII characters',
+      [tokenFor('other')]: 'The credentials are invalid',
+      [tokenFor('kafka')]: 'User:carol',
+    };
+    for (const [token, text] of Object.entries(results)) {
+      await tab.getByLabel('Token').fill(token);
+      await tab.keyboard.press('Enter');
+      await tab.getByText(text).waitFor();
+    }
+    await tab.getByRole('button', { name: 'New topic' }).click();
+    await tab.getByRole('dialog').getByLabel('Name').fill('secured');
+    await tab.keyboard.press('Enter');
+    await tab.getByText('No records yet').waitFor();
   });
 
   test('users sign in with a password or a token link, and see only their own session', async () => {

@@ -1,5 +1,6 @@
 /** `tidelog security acls`: lists, creates and deletes access control lists, like kafka-acls. */
 import type { Acl, AclFilter } from '@tidelog/client';
+import { parseHost, parsePrincipal } from '@tidelog/operations/acl-input';
 import type { Command } from 'commander';
 import {
   aclsOf,
@@ -86,7 +87,11 @@ async function list(flags: ListFlags): Promise<void> {
 }
 
 async function create(flags: CommonFlags & GrantFlags): Promise<void> {
-  const wanted = aclsOf(flags);
+  const wanted = aclsOf(flags).map((acl) => ({
+    ...acl,
+    principal: parsePrincipal(acl.principal),
+    host: parseHost(acl.host),
+  }));
   await withClient(flags, ({ admin }) => admin.createAcls(wanted));
   print(flags, wanted, '');
 }

@@ -51,6 +51,8 @@ test('an authenticated operator can create, list, update and delete SCRAM users'
   await expect(pipe(Buffer.from('pä\n', 'latin1'))).rejects.toThrow('save the file as UTF-8');
   await expect(pipe(Buffer.alloc(100_000, 'x'))).rejects.toThrow('the password is longer than 65536 bytes');
 
+  await expect(run('admin', 'hush', 'set', 'admin', '--password', 'other')).rejects.toThrow('would be locked out');
+
   await run('admin', 'hush', 'delete', 'alice');
   await expect(run('alice', 'second', 'list')).rejects.toMatchObject({ code: 'SASL_AUTHENTICATION_FAILED' });
   await expect(run('admin', 'hush', 'delete', 'alice')).rejects.toMatchObject({ code: 'RESOURCE_NOT_FOUND' });

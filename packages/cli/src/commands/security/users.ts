@@ -4,6 +4,7 @@ import { Writable } from 'node:stream';
 import { escapeForTerminals } from '@tidelog/base';
 import { decodeText } from '@tidelog/base/text-file';
 import type { NewScramCredential } from '@tidelog/client';
+import { checkNotNodeUser } from '@tidelog/operations';
 import { InvalidArgumentError, type Command } from 'commander';
 import { InputTooLargeError, linesOf } from '../../records/input-lines.ts';
 import { wholeNumber, withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
@@ -37,7 +38,10 @@ export function addUsers(security: Command): void {
   withCommonOptions(
     users.command('delete').description('delete all SCRAM credentials of a user').argument('<user>'),
   ).action(async (user: string, flags: CommonFlags) => {
-    await withClient(flags, (kafka) => kafka.admin.alterUserScramCredentials({ [user]: null }));
+    await withClient(flags, async ({ admin, cluster }) => {
+      await checkNotNodeUser(cluster, user, 'delete');
+      await admin.alterUserScramCredentials({ [user]: null });
+    });
     printDone(`Deleted the SCRAM credentials of ${user}. Existing connections stay open.`, flags);
   });
 }
@@ -63,6 +67,7 @@ async function set(user: string, options: SetFlags): Promise<void> {
   const wanted = { password: password ?? (await promptForPassword(user)), iterations: Number(iterations) };
   if (wanted.password === '') throw new Error('the password must not be empty');
   await withClient(flags, async (kafka) => {
+    await checkNotNodeUser(kafka.cluster, user, 'set');
     for (const one of mechanism) await kafka.admin.alterUserScramCredentials({ [user]: { ...wanted, mechanism: one } });
   });
   printDone(`Set the password of ${user} for ${mechanism.join(' and ')}.`, flags);

@@ -3,7 +3,7 @@ import { nestPartitions, partitionName, settle } from '@tidelog/client';
 import type { Command } from 'commander';
 import { partitionsOf } from '../../groups/topic-specs.ts';
 import { withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
-import { confirmDeletion, type ConfirmationFlags } from '../../support/confirmation.ts';
+import { confirmTopicDeletion, type ConfirmationFlags } from '../../support/confirmation.ts';
 import { printJson } from '../../support/output.ts';
 import { readOffsetsFile, type OffsetEntry } from '../../support/partitions-file.ts';
 
@@ -48,7 +48,8 @@ async function remove(topics: readonly string[], flags: DeleteFlags): Promise<vo
             return { ...one, offset: offsetOf(before ?? '') };
           })
         : readOffsetsFile(file);
-    await confirmDeletion(recordsText(entries), flags);
+    const names = [...new Set(entries.map(({ topic }) => topic))];
+    await confirmTopicDeletion(kafka.cluster, { names, subject: recordsText(entries) }, flags);
     const offsets = nestPartitions(entries, ({ offset }) => (offset < 0 ? Infinity : offset));
     const { results, failures } = await settle(kafka.admin.deleteRecords(offsets));
     const rows = entries.map(({ topic, partition }) => {

@@ -2,6 +2,7 @@
  * `tidelog topics offsets`: prints the earliest, latest or timestamp-based offsets of partitions, like
  * kafka-get-offsets.
  */
+import { parseDate } from '@tidelog/base/typed-input';
 import { nestPartitions, settle, type Kafka, type OffsetSpec } from '@tidelog/client';
 import type { TopicPartition } from '@tidelog/base';
 import { dateOf } from '@tidelog/operations';
@@ -9,7 +10,7 @@ import type { Command } from 'commander';
 import { findPartitions } from '../../groups/topic-specs.ts';
 import { explainLostBroker, isDisconnection, noRetry } from '../../support/admin.ts';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../../support/common-options.ts';
-import { confirmTime, parseDate } from '../../support/dates.ts';
+import { confirmTime } from '../../support/dates.ts';
 import { printFailures, printJson } from '../../support/output.ts';
 import { isTopicPattern, partitionMatcher, topicMatcher } from '../../support/topic-patterns.ts';
 

@@ -83,18 +83,20 @@ test('a replay copies records of any format, and requires --yes for them without
   expect(await run('topics replay mixed --to copies --contains absent')).toContain('Replayed 0 of 0');
 });
 
-test('the preview warns if the target is compacted, and a failed replay counts its records', async () => {
+test('a replay stops before a rejected record, and then continues, skips it or starts again', async () => {
   await kafka.admin.createTopics({ keyless: {}, table: { config: { 'cleanup.policy': 'compact,delete' } } });
   await kafka.producer().send(
     'keyless',
-    Array.from({ length: 250 }, () => ({ value: 'x' })),
+    Array.from({ length: 250 }, (_, n) => ({ key: n === 100 ? null : `${n}`, value: 'x' })),
   );
-  expect(await run('topics replay keyless --to table --dry-run')).toContain('warning: Topic table is compacted');
-  using _ = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  const args = 'topics replay keyless --to table --yes --bootstrap-server'.split(' ');
-  await expect(runCommand(...args, cluster.bootstrap)).rejects.toThrow('key');
-  expect(error).toHaveBeenCalledWith('Replayed 0 of 250: 50 remaining, 200 unconfirmed.');
+  const command = 'topics replay keyless --to table --yes';
+  expect(await run(`${command} --dry-run`)).toContain('warning: Topic table is compacted');
+  for (const options of ['', '', ' --restart'])
+    await expect(run(command + options)).rejects.toThrow('add --skip-rejected');
+  expect(await run(`${command} --skip-rejected`)).toMatch(
+    /copied or skipped 100 of them.*rejects record 0@100.*Replayed 249 of 250.*Skipped 1/s,
+  );
+  expect(await read('table')).toHaveLength(100 + 249);
 });
 
 test('a replay copies only the records between --from and --until', async () => {

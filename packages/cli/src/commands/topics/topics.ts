@@ -16,7 +16,7 @@ import {
   withCommonOptions,
   type CommonFlags,
 } from '../../support/common-options.ts';
-import { confirmDeletion, type ConfirmationFlags } from '../../support/confirmation.ts';
+import { confirmTopicDeletion, type ConfirmationFlags } from '../../support/confirmation.ts';
 import { printLines } from '../../support/escaped-console.ts';
 import { warnAboutIneffective } from '../../support/ineffective-configs.ts';
 import { printDone, printFailures, printJson, printNames, printNone, printTable } from '../../support/output.ts';
@@ -332,9 +332,10 @@ async function changeReplicationFactor(kafka: Kafka, text: string, flags: AlterF
   printOutcome(outcome, `${subject} replication factor ${factor}.`, flags);
 }
 
-async function remove({ admin }: Kafka, text: string, flags: TopicFlags & ConfirmationFlags): Promise<void> {
+async function remove({ admin, cluster }: Kafka, text: string, flags: TopicFlags & ConfirmationFlags): Promise<void> {
   const names = await namesOf(admin, text, { internal: false });
-  await confirmDeletion(`${counted(names.length, 'topic')} (${names.join(', ')}) with all records`, flags);
+  const subject = `${counted(names.length, 'topic')} (${names.join(', ')}) with all records`;
+  await confirmTopicDeletion(cluster, { names, subject }, flags);
   const deleted = await changedTopics(names, admin.deleteTopics(names));
   printDone(
     deleted.map((name) => `Deleted topic ${name}.`),

@@ -30,7 +30,16 @@ export function useRoute(): Route {
   }, []);
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
   const parts = path.split('/').filter((part) => part !== '');
-  return { parts: parts.map(decodeURIComponent), query: new URLSearchParams(query) };
+  return { parts: parts.map(decodedPart), query: new URLSearchParams(query) };
+}
+
+/** A percent sign that starts no escape, as in a typed URL, stands for itself. */
+function decodedPart(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
 }
 
 /** Updates the query of the current view without adding a browser history entry. */

@@ -1,7 +1,8 @@
 /** Shows the balancer's requests, its remaining work by cause, its waits, and the next steps after a drain. */
+import { bytesText, countOf, countText, exactBytesText } from '@tidelog/base/format';
 import type { BalancerView, BalancerWait, BalancerWork } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { bytesText, countOf, countText } from '../../core/format.ts';
+import { requestsFact } from '../../core/conditions.ts';
 import { ActionDialog } from '../components/action-dialog.tsx';
 import { Command, CommandFooter } from '../components/command.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -41,7 +42,7 @@ function Status({ balancer }: { balancer: BalancerView }): JSX.Element {
         {requests.length > 0 && (
           <div class="fields">
             <p class="quiet">Requested: {requests.join(', ')}.</p>
-            <CancelRequests />
+            <CancelRequests balancer={balancer} />
           </div>
         )}
         {totals.map((work) => (
@@ -73,7 +74,7 @@ function Summary({ balancer, hasRequests }: { balancer: BalancerView; hasRequest
   if (mode === 'paused') return <State tone="warn">The balancer is paused (balancer.mode).</State>;
   if (waits.some(({ needsOperator }) => needsOperator)) return <State tone="warn">Moves need an operator.</State>;
   if (totals.length > 0)
-    return <State tone="quiet">Moving replicas at up to {bytesText(throttle)}/s per broker.</State>;
+    return <State tone="quiet">Moving replicas at up to {exactBytesText(throttle)}/s per broker.</State>;
   if (waits.length > 0) return <State tone="quiet">The balancer is waiting.</State>;
   if (!isPlanned || hasRequests) return <State tone="quiet">The balancer is planning.</State>;
   return <State tone="good">{mode === 'auto' ? 'No replicas need to move.' : 'Replicas move only on request.'}</State>;
@@ -110,15 +111,16 @@ export function Waits({ waits }: { waits: readonly BalancerWait[] }): JSX.Elemen
   );
 }
 
-function CancelRequests(): JSX.Element {
+function CancelRequests({ balancer }: { balancer: BalancerView }): JSX.Element {
   return (
     <ActionDialog
       kind="danger"
       label="Cancel"
       title="Cancel the balancer's requests"
       submitLabel="Cancel requests"
-      change={() => ({ path: '/balancer/requests', method: 'DELETE' })}
+      change={() => ({ path: '/balancer/requests', method: 'DELETE', expected: { requests: requestsFact(balancer) } })}
     >
+      <p>Requested: {requestsOf(balancer).join(', ')}.</p>
       <p>
         This cancels every drain, rebalance and replication factor change, with its moves in progress. Completed moves
         and cordons remain.

@@ -1,7 +1,7 @@
 /** The page of one broker: its log directories and its configuration. */
+import { addressText, bytesText } from '@tidelog/base/format';
 import type { ClusterView, LogDirectory } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { addressText, bytesText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { Loaded } from '../components/loaded.tsx';
@@ -19,6 +19,14 @@ export function Broker({ nodeId }: { nodeId: string }): JSX.Element {
   const directories = useResource<LogDirectory[]>('/log-dirs');
   const broker = cluster.data?.brokers.find((one) => String(one.nodeId) === nodeId);
   const findings = useFindings()?.filter((one) => String(one.nodeId) === nodeId && one.cause !== 'drained-broker');
+  if (cluster.data !== undefined && cluster.data.brokers.length > 0 && broker === undefined) {
+    return (
+      <>
+        <h1>The cluster has no broker {nodeId}</h1>
+        <a href={linkTo(['brokers'])}>Show all brokers</a>
+      </>
+    );
+  }
   return (
     <>
       <header class="bar">

@@ -1,7 +1,7 @@
 /** The brokers page: the balancer, the metadata quorum, log directories and the bucket. */
+import { bytesText, countText } from '@tidelog/base/format';
 import type { BrokerView, ClusterView, Finding, LogDirectory, QuorumView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { DiskBar } from '../components/disk-bar.tsx';

@@ -1,7 +1,7 @@
 /** Shows the metadata quorum as a row of nodes: the leader first, then voters and observers by lag. */
+import { agoText, clockText, countOf, countText } from '@tidelog/base/format';
 import type { QuorumMember, QuorumView, RejectedVote } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { agoText, clockText, countOf, countText } from '../../core/format.ts';
 import { State, type Tone } from '../components/state.tsx';
 
 /** A node that has not fetched from the leader for this long is shown as failed. */

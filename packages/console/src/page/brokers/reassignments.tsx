@@ -1,14 +1,20 @@
 /** The reassignments tab: the progress of each partition that is being moved, and what blocks it. */
-import type { ReassignmentView } from '@tidelog/operations/views';
+import { bytesText, countOf } from '@tidelog/base/format';
+import { parseInteger } from '@tidelog/base/typed-input';
+import type { ReassignmentView, TopicSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { bytesText, countOf } from '../../core/format.ts';
+import { useState } from 'preact/hooks';
 import { linkTo } from '../app/route.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { ActionDialog, ActionForm, type Change } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { ModalButton } from '../components/modal-button.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
+import { integer } from '../data/parsers.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Balancer } from './balancer.tsx';
 import { BrokerTabs } from './broker-tabs.tsx';
@@ -24,7 +30,9 @@ export function Reassignments(): JSX.Element {
         <h1>Brokers</h1>
         <div class="fields">
           <StartRebalance />
-          <NewReassignment />
+          <ModalButton class="primary" label="Reassign partition" title="Reassign partition">
+            {(close) => <NewReassignment close={close} />}
+          </ModalButton>
         </div>
       </header>
       <BrokerTabs current="reassignments" />
@@ -104,9 +112,12 @@ function Row({ reassignment }: { reassignment: ReassignmentView }): JSX.Element 
           label="Cancel"
           title={`Cancel the reassignment of ${name}`}
           submitLabel="Cancel reassignment"
-          change={() => ({ path: pathOf('reassignments', topic, partition), method: 'DELETE' })}
+          change={() => ({ path: pathOf('reassignments', topic, partition), method: 'DELETE', expected: { replicas } })}
         >
-          <p>The partition keeps its original replicas. The data that the added replicas have copied is deleted.</p>
+          <p>
+            The partition keeps its original replicas, with the current leader as the preferred one. The data that the
+            added replicas have copied is deleted.
+          </p>
           <p>The balancer then moves the partition only for a drain, a lost broker or another request.</p>
         </ActionDialog>
       </td>
@@ -114,35 +125,68 @@ function Row({ reassignment }: { reassignment: ReassignmentView }): JSX.Element 
   );
 }
 
-function NewReassignment(): JSX.Element {
+function parseBrokerIds(text: string): number[] {
+  if (!/^\s*\d+([\s,]+\d+)*[\s,]*$/.test(text)) throw new Error('Expected broker IDs such as 1, 2, 3');
+  return Array.from(text.matchAll(/\d+/g), ([id]) => parseInteger(id, { max: 2 ** 31 - 1 }));
+}
+
+function NewReassignment({ close }: { close: () => void }): JSX.Element {
+  const [name, setName] = useState('');
+  const { data: topics } = useResource<TopicSummary[]>('/topics', { isSnapshot: true });
+  const exists = (text: string): boolean => topics?.some((one) => one.name === text) === true;
+  const { data: topic, problem } = useResource<TopicView>(pathOf('topics', name), {
+    isSnapshot: true,
+    isEnabled: exists(name),
+  });
+  const parseTopic = (text: string): void => {
+    if (topics !== undefined && !exists(text.trim()))
+      throw new Error('This topic does not exist, or you may not describe it');
+  };
+  const partitionIn = (field: Fields) =>
+    topic?.partitionList[field.parse('partition', integer({ max: topic.partitions - 1 })) ?? -1];
   const change = (field: Fields): Change | undefined => {
-    const topic = field('topic');
-    const partition = field('partition');
-    const replicas = field('replicas').match(/\d+/g);
-    if (topic === '' || partition === '' || replicas === null) return undefined;
-    const body = { topic, partition: Number(partition), replicas: replicas.map(Number) };
-    return { path: '/reassignments', method: 'POST', body };
+    field.parse('topic', { parse: parseTopic });
+    const current = partitionIn(field);
+    const replicas = field.parse('replicas', { parse: parseBrokerIds });
+    if (current === undefined || replicas === undefined) return undefined;
+    const { partition, replicas: before } = current;
+    const loss = {
+      title: `Reduce the replicas of ${name}-${partition}?`,
+      warnings:
+        replicas.length < before.length
+          ? [`The partition has ${countOf(before.length, 'replica')}, and would have ${replicas.length}.`]
+          : [],
+      consequence: 'It then survives fewer failures. If its last replica is lost, so are its records.',
+      confirmLabel: 'Reduce replicas',
+    };
+    return {
+      path: '/reassignments',
+      method: 'POST',
+      body: { topic: name, partition, replicas },
+      expected: { replicas: before },
+      loss,
+    };
+  };
+  const onInput = ({ target }: Event): void => {
+    if (target instanceof HTMLInputElement && target.name === 'topic') setName(target.value.trim());
   };
   return (
-    <ActionDialog kind="primary" label="Reassign partition" submitLabel="Reassign" change={change}>
-      <div class="fields">
-        <label class="field grow">
-          Topic
-          <input name="topic" class="mono" autocomplete="off" spellcheck={false} />
-        </label>
-        <label class="field">
-          Partition
-          <input name="partition" type="number" min={0} defaultValue="0" />
-        </label>
-      </div>
-      <label class="field">
-        Target replicas (broker IDs, preferred leader first)
-        <input name="replicas" class="mono" placeholder="1, 2, 3" pattern="[0-9, ]+" autocomplete="off" />
-      </label>
-      <p class="quiet">
-        The number of brokers becomes the partition's replication factor. The console does not set a replication
-        throttle.
-      </p>
-    </ActionDialog>
+    <ActionForm kind="primary" submitLabel="Reassign" change={change} close={close}>
+      {(field) => (
+        <>
+          <div class="fields" onInput={onInput}>
+            <Field label="Topic" name="topic" width="grow" />
+            <Field label="Partition" name="partition" width="short" defaultValue={0} />
+          </div>
+          {problem !== undefined && <ProblemNote problem={problem} />}
+          {partitionIn(field) !== undefined && <p>Current replicas: {partitionIn(field)?.replicas.join(', ')}</p>}
+          <Field label="Target replicas (broker IDs, preferred leader first)" name="replicas" placeholder="1, 2, 3" />
+          <p class="quiet">
+            The number of brokers becomes the partition's replication factor. The console does not set a replication
+            throttle.
+          </p>
+        </>
+      )}
+    </ActionForm>
   );
 }

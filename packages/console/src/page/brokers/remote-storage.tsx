@@ -1,7 +1,7 @@
 /** The state of tiered storage and of the backup: a summary for the overview, and a table for the brokers page. */
+import { bytesText, clockText, durationText } from '@tidelog/base/format';
 import type { RemoteStorageSummary, RemoteStorageView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { bytesText, clockText, durationText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { State, type Tone } from '../components/state.tsx';

@@ -1,26 +1,21 @@
 /** A button that opens a dialog, in which the user confirms a change or fills in a form for it. */
 import type { ComponentChildren, JSX } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { fetchJson, type ApiRequest } from '../data/api-client.ts';
-import { useAction } from '../data/use-action.ts';
+import { useState } from 'preact/hooks';
+import { useChange, type ChangeRequest } from '../data/use-change.ts';
 import { Command } from './command.tsx';
 import { ConfirmLoss, type Loss } from './confirm-loss.tsx';
-import { Modal } from './modal.tsx';
+import { Form, useForm, type Fields } from './field.tsx';
+import { ModalButton, useNotice } from './modal-button.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
-export interface Change extends Pick<ApiRequest, 'body'> {
-  readonly method: NonNullable<ApiRequest['method']>;
-  readonly path: string;
+export interface Change extends ChangeRequest {
   /** The equivalent `tidelog` command. */
   readonly command?: string | undefined;
   /** If it has warnings, the change needs a second confirmation. */
   readonly loss?: Loss;
 }
 
-/** Returns the text of a form field, or an empty string. */
-export type Fields = (name: string) => string;
-
-interface ActionDialogProps {
+interface ActionDialogProps<Outcome> {
   readonly label: string;
   /** The title of the dialog. It is also the accessible name of the button, so it must start with the label. */
   readonly title?: string;
@@ -29,50 +24,39 @@ interface ActionDialogProps {
   readonly kind: 'primary' | 'plain' | 'row' | 'danger';
   /** Returns the change for the current field values, or undefined while they are incomplete. */
   readonly change: (field: Fields) => Change | undefined;
+  /** Returns the text that confirms a change whose effect the page may not show. */
+  readonly doneText?: (outcome: Outcome) => string;
+  readonly onDone?: ((outcome: Outcome) => void) | undefined;
   readonly children: ComponentChildren | ((field: Fields) => ComponentChildren);
 }
 
 const buttonClasses = { primary: 'primary', plain: '', row: 'small', danger: 'small danger' };
 
-export function ActionDialog(props: ActionDialogProps): JSX.Element {
+/** The dialog keeps the properties that it had at the click, so `change` describes the state that the user saw. */
+export function ActionDialog<Outcome>(props: ActionDialogProps<Outcome>): JSX.Element {
   const { label, title = label, kind } = props;
-  const [isOpen, setOpen] = useState(false);
-  const close = (): void => setOpen(false);
   return (
-    <>
-      <button type="button" class={buttonClasses[kind]} aria-label={title} onClick={() => setOpen(true)}>
-        {label}
-      </button>
-      <Modal title={title} isOpen={isOpen} onClose={close}>
-        {isOpen && <ActionForm {...props} close={close} />}
-      </Modal>
-    </>
+    <ModalButton class={buttonClasses[kind]} aria-label={title} label={label} title={title}>
+      {(close) => <ActionForm {...props} close={close} />}
+    </ModalButton>
   );
 }
 
-interface ActionFormProps extends Omit<ActionDialogProps, 'label' | 'title'> {
+interface ActionFormProps<Outcome> extends Omit<ActionDialogProps<Outcome>, 'label' | 'title'> {
   readonly close: () => void;
 }
 
-export function ActionForm({ submitLabel, kind, change, children, close }: ActionFormProps): JSX.Element {
-  const [values, setValues] = useState(() => new FormData());
+export function ActionForm<Outcome>(props: ActionFormProps<Outcome>): JSX.Element {
+  const { submitLabel, kind, change, doneText, onDone, children, close } = props;
   const [unconfirmed, setUnconfirmed] = useState<Change>();
-  const form = useRef<HTMLFormElement>(null);
-  // Read the form after every render, because one field can add or remove others.
-  const read = (): void => {
-    const next = new FormData(form.current ?? undefined);
-    if (JSON.stringify([...next]) !== JSON.stringify([...values])) setValues(next);
-  };
-  useLayoutEffect(read);
-  const action = useAction(({ path, method, body }: Change) => fetchJson(path, { method, body }), close);
-  const field: Fields = (name) => {
-    const value = values.get(name);
-    return typeof value === 'string' ? value : '';
-  };
-  const current = change(field);
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    if (current === undefined) return;
+  const notify = useNotice();
+  const form = useForm(change);
+  const action = useChange((outcome: Outcome) => {
+    close();
+    if (doneText !== undefined) notify({ kind: 'done', text: doneText(outcome) });
+    onDone?.(outcome);
+  });
+  const submit = (current: Change): void => {
     const warnings = current.loss?.warnings ?? [];
     if (warnings.length > 0) setUnconfirmed(current);
     else action.run(current);
@@ -83,29 +67,43 @@ export function ActionForm({ submitLabel, kind, change, children, close }: Actio
     action.run(confirmed);
   };
   const cancel = (
-    <button type="button" onClick={close}>
+    <button type="button" onClick={close} disabled={action.isRunning}>
       Close
     </button>
   );
   return (
-    <form ref={form} class="stack" onInput={read} onSubmit={submit}>
-      {typeof children === 'function' ? children(field) : children}
+    <Form state={form} class="stack" onSubmit={submit}>
+      {typeof children === 'function' ? children(form.field) : children}
       {action.problem !== undefined && <ProblemNote problem={action.problem} />}
       {/* The dialog focuses its first control, which must not be a destructive one. */}
       <div class="fields">
         {kind === 'danger' && cancel}
         <button
           class={kind === 'danger' ? 'danger solid' : 'primary'}
-          disabled={current === undefined || action.isRunning}
+          disabled={form.value === undefined || action.isRunning}
         >
           {submitLabel}
         </button>
         {kind !== 'danger' && cancel}
       </div>
-      {current?.command !== undefined && <Command text={current.command} />}
+      {form.value?.command !== undefined && <Command text={form.value.command} />}
       {unconfirmed?.loss !== undefined && (
         <ConfirmLoss {...unconfirmed.loss} onConfirm={() => confirm(unconfirmed)} onCancel={dismiss} />
       )}
-    </form>
+    </Form>
+  );
+}
+
+/** The content of a dialog whose action is impossible. */
+export function Obstacle({ text, close }: { text: string; close: () => void }): JSX.Element {
+  return (
+    <div class="stack">
+      <p>{text}</p>
+      <div class="fields">
+        <button type="button" onClick={close}>
+          Close
+        </button>
+      </div>
+    </div>
   );
 }

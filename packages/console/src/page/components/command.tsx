@@ -1,8 +1,8 @@
 /** Shows the equivalent `tidelog` command for a view or action. Clicking it copies the command. */
+import { addressText } from '@tidelog/base/format';
 import type { ClusterView } from '@tidelog/operations/views';
 import { Check, Copy } from 'lucide-preact';
 import type { ComponentProps, JSX } from 'preact';
-import { addressText } from '../../core/format.ts';
 import { useResource } from '../data/use-resource.ts';
 import { useCopy } from './use-copy.ts';
 

@@ -1,13 +1,23 @@
-/** The dialog in which the user confirms a setting that can delete existing data. */
+/** The dialog in which the user confirms a change that can lose data. */
 import type { JSX } from 'preact';
 import { Modal } from './modal.tsx';
 
 export interface Loss {
-  /** The name of the setting. */
-  readonly name: string;
-  readonly items: 'records' | 'jobs';
+  readonly title: string;
+  readonly consequence: string;
+  readonly confirmLabel: string;
   /** The dialog is open while there are warnings. */
   readonly warnings: readonly string[];
+}
+
+export function settingLoss(name: string, items: 'records' | 'jobs', warnings: readonly string[]): Loss {
+  const consequence = `Reverting the setting does not restore deleted ${items}.`;
+  return {
+    title: `Changing ${name} can delete ${items}`,
+    consequence,
+    confirmLabel: `Save and delete ${items}`,
+    warnings,
+  };
 }
 
 interface ConfirmLossProps extends Loss {
@@ -15,28 +25,30 @@ interface ConfirmLossProps extends Loss {
   readonly onCancel: () => void;
 }
 
-export function ConfirmLoss({ name, items, warnings, onConfirm, onCancel }: ConfirmLossProps): JSX.Element {
+export function ConfirmLoss({
+  title,
+  consequence,
+  confirmLabel,
+  warnings,
+  onConfirm,
+  onCancel,
+}: ConfirmLossProps): JSX.Element {
   return (
-    <Modal
-      title={`Changing ${name} can delete ${items}`}
-      isOpen={warnings.length > 0}
-      onClose={onCancel}
-      startsWithText
-    >
+    <Modal title={title} isOpen={warnings.length > 0} onClose={onCancel} startsWithText>
       <div class="stack">
         {warnings.map((warning) => (
           <p key={warning} class="note">
             {warning}
           </p>
         ))}
-        <p>Reverting the setting does not restore deleted {items}.</p>
+        <p>{consequence}</p>
         {/* The first control in the tab order must not be the destructive one. */}
         <div class="fields">
           <button type="button" onClick={onCancel}>
             Cancel
           </button>
           <button type="button" class="danger solid" onClick={onConfirm}>
-            Save and delete {items}
+            {confirmLabel}
           </button>
         </div>
       </div>

@@ -1,5 +1,5 @@
+import { bytesText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
-import { bytesText } from '../../core/format.ts';
 
 export function DiskBar({ totalBytes, usableBytes }: { totalBytes: number; usableBytes: number }): JSX.Element {
   const used = 1 - usableBytes / totalBytes;

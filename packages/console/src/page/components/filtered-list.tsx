@@ -1,5 +1,5 @@
+import { countText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
-import { countText } from '../../core/format.ts';
 import { replaceQuery, type Route } from '../app/route.ts';
 import { DebouncedInput } from './debounced-input.tsx';
 import { Empty } from './empty.tsx';
@@ -21,12 +21,7 @@ export function FilteredList<T>({ route, label, items, textOf, children }: Filte
   return (
     <>
       <div class="tools">
-        <DebouncedInput
-          type="search"
-          label={label}
-          value={text}
-          onChange={(value) => replaceQuery(route, { text: value })}
-        />
+        <DebouncedInput label={label} value={text} onChange={(value) => replaceQuery(route, { text: value })} />
       </div>
       {matches.length === 0 ? <Empty title="No matches." /> : children(matches.slice(0, maxShown))}
       {matches.length > maxShown && (

@@ -2,8 +2,8 @@
  * Renders data that is loaded from the admin API. It shows a skeleton while loading and an error if loading failed. If
  * a refresh failed or is overdue, it shows the stale data with a warning.
  */
+import { agoText, clockText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
-import { agoText } from '../../core/format.ts';
 import type { Resource } from '../data/use-resource.ts';
 import { ProblemNote } from './problem-note.tsx';
 
@@ -26,6 +26,18 @@ export function Loaded<T>({ resource, children }: LoadedProps<T>): JSX.Element {
       )}
       {children(data)}
     </>
+  );
+}
+
+/** Marks a list that does not refresh by itself. */
+export function LoadedAt({ time, refresh }: { time: number | undefined; refresh: () => void }): JSX.Element {
+  return (
+    <p class="quiet before">
+      {time ? `As of ${clockText(new Date(time), new Date())}. ` : ''}This list does not refresh by itself.
+      <button type="button" class="link" onClick={refresh}>
+        Refresh
+      </button>
+    </p>
   );
 }
 

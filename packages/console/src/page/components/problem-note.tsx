@@ -7,6 +7,7 @@ export function ProblemNote({ problem: { title, status, detail } }: { problem: P
   return (
     <div class="note bad" role="alert">
       <p>{detail}</p>
+      {title === 'STATE_CHANGED' && <p>To see the current state, close this form.</p>}
       <p class="quiet">
         <span class="mono">{title}</span>
         <button type="button" class="link" onClick={() => void navigator.clipboard.writeText(report)}>

@@ -3,12 +3,14 @@ import { shellWord } from '@tidelog/base/shell-word';
 import type { ConfigChanges, ConfigPreview, ConfigView } from '@tidelog/operations/views';
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { textFact } from '../../core/conditions.ts';
 import { settingText, typedSetting } from '../../core/setting-text.ts';
 import { fetchJson } from '../data/api-client.ts';
 import { useAction } from '../data/use-action.ts';
+import { useChange, type ChangeRequest } from '../data/use-change.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Command, CommandFooter } from './command.tsx';
-import { ConfirmLoss } from './confirm-loss.tsx';
+import { ConfirmLoss, settingLoss } from './confirm-loss.tsx';
 import { Loaded } from './loaded.tsx';
 import { ProblemNote } from './problem-note.tsx';
 
@@ -91,7 +93,8 @@ const origins = {
   here: 'override',
   broker: 'broker config',
   cluster: 'cluster default',
-  file: 'server.properties',
+  // The protocol does not distinguish the file from the environment, or from the values derived from either.
+  file: 'set at startup',
   default: '',
 };
 
@@ -123,61 +126,91 @@ function Setting({ setting, path, option, isOpen, toggle }: SettingProps): JSX.E
   );
 }
 
-function ChangeSetting({ setting, path, option, onDone }: SettingsProps & { setting: ConfigView; onDone: () => void }) {
-  const { name, value, inherited, source, isReadOnly, isSensitive } = setting;
-  const [text, setText] = useState(value ?? '');
-  const change = useAction(
-    (changes: ConfigChanges) => fetchJson<ConfigView[]>(path, { method: 'PATCH', body: changes }),
-    onDone,
-  );
+const allBrokers = { path: '/brokers/default/configs', option: '--entity-type brokers --entity-default' };
+
+/** Saves a change after its preview: at once if that has no warnings, and otherwise when `confirm` is called. */
+function useSaving({ path, expected }: Pick<ChangeRequest, 'path' | 'expected'>, onDone: () => void) {
+  const change = useChange(onDone);
+  const save = (body: ConfigChanges): void => change.run({ path, method: 'PATCH', body, expected });
   const preview = useAction(
     async (changes: ConfigChanges) => {
       const { warnings } = await fetchJson<ConfigPreview>(`${path}/preview`, { method: 'POST', body: changes });
       return { changes, warnings };
     },
     ({ changes, warnings }) => {
-      if (warnings.length === 0) change.run(changes);
+      if (warnings.length === 0) save(changes);
     },
   );
-  const typed = typedSetting(name, text);
-  const isBusy = preview.isRunning || change.isRunning;
-  const problem = preview.problem ?? change.problem;
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    if (typed.value !== undefined) preview.run({ [name]: typed.value });
-  };
   const confirm = (): void => {
     const { changes = {} } = preview.outcome ?? {};
     preview.reset();
-    change.run(changes);
+    save(changes);
+  };
+  return {
+    preview,
+    confirm,
+    isBusy: preview.isRunning || change.isRunning,
+    problem: preview.problem ?? change.problem,
+  };
+}
+
+function ChangeSetting({
+  setting: current,
+  onDone,
+  ...resource
+}: SettingsProps & { setting: ConfigView; onDone: () => void }) {
+  // The change applies to the value that the form started with.
+  const [setting] = useState(current);
+  const { name, value, inherited, source, isReadOnly, isSensitive, isClusterWide } = setting;
+  // An override on this broker would hide a new default, so it must be removed first.
+  const isOverridden = isClusterWide && source === 'here';
+  const isForCluster = isClusterWide && !isOverridden;
+  const { path, option } = isForCluster ? allBrokers : resource;
+  const isOwn = source === (isForCluster ? 'cluster' : 'here');
+  const [text, setText] = useState(value ?? '');
+  const expected = { overrides: { [name]: isOwn ? textFact(value) : null } };
+  const { preview, confirm, isBusy, problem } = useSaving({ path, expected }, onDone);
+  const typed = typedSetting(name, text);
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    if (typed.value !== undefined && !isOverridden) preview.run({ [name]: typed.value });
   };
   if (isReadOnly) {
     return <p class="change quiet">This key is read-only. Set it in server.properties and restart the broker.</p>;
   }
+  const hasInherited = inherited !== null && inherited !== '' && !isForCluster;
   return (
     <form class="change" onSubmit={submit}>
+      {isForCluster && <p>This setting is cluster-wide. A change applies to all brokers without an override.</p>}
+      {isOverridden && (
+        <p>This setting is cluster-wide, but this broker overrides it. Reset it to change it for all.</p>
+      )}
       <div class="fields">
-        <ValueField setting={setting} text={text} onChange={setText} />
-        <button class="primary" disabled={isBusy || typed.value === undefined || typed.value === value}>
-          Save
+        {!isOverridden && <ValueField setting={setting} text={text} onChange={setText} />}
+        <button
+          class="primary"
+          hidden={isOverridden}
+          disabled={isBusy || typed.value === undefined || typed.value === value}
+        >
+          {isForCluster ? 'Save for all brokers' : 'Save'}
         </button>
-        {source === 'here' && (
+        {isOwn && (
           <button type="button" onClick={() => preview.run({ [name]: null })} disabled={isBusy}>
-            Reset to {inherited === null || inherited === '' ? 'default' : (settingText(name, inherited) ?? inherited)}
+            Reset to {hasInherited ? (settingText(name, inherited) ?? inherited) : 'default'}
           </button>
         )}
-        {source !== 'here' && <span class="quiet">Inherited value: {inherited ?? 'not set'}</span>}
+        {!isOwn && <span class="quiet">Inherited value: {inherited ?? 'not set'}</span>}
       </div>
       {!isSensitive && typed.meaning !== '' && <p role="status">{typed.meaning}</p>}
       {problem !== undefined && <ProblemNote problem={problem} />}
       <ConfirmLoss
-        name={name}
-        items="records"
-        warnings={preview.outcome?.warnings ?? []}
+        {...settingLoss(name, 'records', preview.outcome?.warnings ?? [])}
         onConfirm={confirm}
         onCancel={preview.reset}
       />
-      <Command text={`tidelog configs alter ${option} --add-config ${assignmentOf(name, text)}`} />
+      {!isOverridden && (
+        <Command text={`tidelog configs alter ${option} --add-config ${assignmentOf(name, typed.value ?? text)}`} />
+      )}
     </form>
   );
 }

@@ -1,5 +1,5 @@
+import { countText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
-import { countText } from '../../core/format.ts';
 import { linkTo, type QueryChange } from '../app/route.ts';
 
 interface TabsProps {

@@ -1,4 +1,5 @@
 /** A time series chart, drawn by uPlot in the page's theme. The title shows the latest values. */
+import { zoneText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
@@ -71,7 +72,8 @@ export function TimeChart({ title, times, lines, format, steps, isPartial, hides
             {text} {name}
           </span>
         ))}
-        {Date.now() - sampledAt > outdatedMs && <span class="quiet line">at {clockText(sampledAt / 1000)}</span>}
+        {Date.now() - sampledAt > outdatedMs && <span class="quiet line">at {tickText(sampledAt / 1000)}</span>}
+        <span class="quiet line">{zoneText(new Date(sampledAt))}</span>
       </h2>
       <div ref={container} class="chart" role="img" aria-label={summary === '' ? title : `${title}: ${summary}`} />
     </div>
@@ -94,7 +96,7 @@ function optionsFor(
     cursor: { y: false, points: { size: 6 } },
     scales: { y: { range: (_, __, most) => [0, Math.max(1, most * 1.1)] } },
     axes: [
-      { ...axis, grid: { show: false }, size: 24, incrs: minutes, values: (_, ticks) => ticks.map(clockText) },
+      { ...axis, grid: { show: false }, size: 24, incrs: minutes, values: (_, ticks) => ticks.map(tickText) },
       {
         ...axis,
         grid: { stroke: color('--line'), width: 1 },
@@ -113,7 +115,7 @@ function optionsFor(
   };
 }
 
-function clockText(seconds: number): string {
+function tickText(seconds: number): string {
   return new Date(seconds * 1000).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
 }
 

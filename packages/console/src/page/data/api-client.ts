@@ -50,7 +50,7 @@ export async function request(path: string, question: ApiRequest = {}): Promise<
   };
   const response = await fetch(`api${path}`, options).catch((error: unknown) => {
     if ((error as Error).name !== 'TimeoutError') signal?.throwIfAborted();
-    const detail = 'Cannot reach the broker that serves this console. Check that it is running.';
+    const detail = 'Cannot reach the broker that serves this console. Check your network, and that it is running.';
     throw new ProblemError({ title: error instanceof Error ? error.message : 'UNREACHABLE', status: 0, detail });
   });
   if (response.ok) return response;

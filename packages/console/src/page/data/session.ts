@@ -3,13 +3,18 @@ import type { NewSession } from '../../api/session.ts';
 import { fetchJson, storeToken } from './api-client.ts';
 
 export async function signInWithPassword(username: string, password: string): Promise<void> {
-  const utf8 = String.fromCodePoint(...new TextEncoder().encode(`${username}:${password}`));
+  // Basic authentication allows no colon in a name, so the broker also accepts a NUL character as the separator.
+  const separator = username.includes(':') ? '\0' : ':';
+  const utf8 = String.fromCodePoint(...new TextEncoder().encode(username + separator + password));
   const headers = { authorization: `Basic ${btoa(utf8)}` };
   const { token } = await fetchJson<NewSession>('/session', { method: 'POST', headers });
   storeToken(token);
 }
 
 export async function signInWithToken(token: string): Promise<void> {
+  const [other] = /[^ -~]/u.exec(token) ?? [];
+  if (other !== undefined)
+    throw new Error(`The token contains "${other}", but can have only ASCII characters. Copy it again.`);
   await fetchJson('/session', { headers: { authorization: `Bearer ${token}` } });
   storeToken(token);
 }

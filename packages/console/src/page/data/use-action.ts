@@ -1,7 +1,8 @@
-/** Runs a request that changes the cluster, and reloads all displayed data when it succeeds. */
+/** Runs a request on behalf of a form, and then reloads all displayed data. */
 import { useMutation, useQueryClient } from '@tanstack/preact-query';
-import { useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Problem } from '../../api/problem.ts';
+import { useNotice, usePinnedModal } from '../components/modal-button.tsx';
 import { problemOf } from './api-client.ts';
 
 export interface Action<Input, Outcome> {
@@ -14,21 +15,36 @@ export interface Action<Input, Outcome> {
   readonly reset: () => void;
 }
 
+/**
+ * A dialog stays open while its action runs. If another kind of form is closed meanwhile, `onDone` is not called, and
+ * an error appears as a notice.
+ */
 export function useAction<Input, Outcome>(
   act: (input: Input) => Promise<Outcome>,
-  onDone?: (outcome: Outcome) => void,
+  onDone?: (outcome: Outcome, input: Input) => void,
 ): Action<Input, Outcome> {
   const queries = useQueryClient();
+  const notify = useNotice();
   // `isPending` changes only with a later render, and a form can be submitted without its disabled button.
   const isInFlight = useRef(false);
+  const isOpen = useRef(true);
+  useLayoutEffect(() => () => void (isOpen.current = false), []);
   const { mutate, isPending, data, error, reset } = useMutation<Outcome, unknown, Input>({
-    mutationFn: act,
-    onSettled: () => void (isInFlight.current = false),
-    onSuccess: (outcome) => {
+    mutationFn: (input) => act(input),
+    // By default, an offline browser would send the request when the network returns.
+    networkMode: 'always',
+    onSettled: () => {
+      isInFlight.current = false;
       void queries.invalidateQueries();
-      onDone?.(outcome);
+    },
+    onSuccess: (outcome, input) => {
+      if (isOpen.current) onDone?.(outcome, input);
+    },
+    onError: (failure) => {
+      if (!isOpen.current) notify({ kind: 'failed', text: problemOf(failure).detail });
     },
   });
+  usePinnedModal({ isPinned: isPending });
   const problem = error === null ? undefined : problemOf(error);
   const run = (input: Input): void => {
     if (isInFlight.current) return;

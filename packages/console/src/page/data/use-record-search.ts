@@ -15,6 +15,8 @@ interface SearchState {
   readonly page: RecordPage | undefined;
   readonly isStale: boolean;
   readonly problem: Problem | undefined;
+  /** The time of the last response. */
+  readonly loadedAt?: number;
 }
 
 export interface RecordSearch extends SearchState {
@@ -25,10 +27,10 @@ export interface RecordSearch extends SearchState {
 
 const pageSize = 50;
 
-/** If `continues` is false, only one request is sent. */
+/** If `continues` is false, only one request is sent. Without a query, none is sent. */
 export function useRecordSearch(
   topic: string,
-  query: SearchQuery,
+  query: SearchQuery | undefined,
   { continues }: { continues: boolean },
 ): RecordSearch {
   const [state, setState] = useState<SearchState>({
@@ -41,6 +43,7 @@ export function useRecordSearch(
   const run = async (start: RecordPage | undefined): Promise<void> => {
     current.current?.abort();
     const { signal } = (current.current = new AbortController());
+    if (query === undefined) return setState({ status: 'done', page: undefined, isStale: false, problem: undefined });
     let page = start;
     setState((before) => ({ ...before, status: 'running', isStale: start === undefined, problem: undefined }));
     try {
@@ -50,7 +53,13 @@ export function useRecordSearch(
         signal.throwIfAborted();
         page = page === undefined ? next : combined(page, next);
         isDone = !continues || page.remaining === 0 || page.records.length >= pageSize;
-        setState({ status: isDone ? 'done' : 'running', page, isStale: false, problem: undefined });
+        setState({
+          status: isDone ? 'done' : 'running',
+          page,
+          isStale: false,
+          problem: undefined,
+          loadedAt: Date.now(),
+        });
       }
     } catch (error) {
       if (!signal.aborted) setState({ status: 'stopped', page, isStale: false, problem: problemOf(error) });

@@ -21,6 +21,8 @@ export interface ResourceOptions<T> {
   readonly everyMs?: number | false;
   /** Keeps showing the previous path's data until the new path has loaded. */
   readonly keepsOld?: boolean;
+  /** Loads the resource once, without a cache, for a dialog whose confirmation applies to what it shows. */
+  readonly isSnapshot?: boolean;
   /** With `false`, nothing is requested. */
   readonly isEnabled?: boolean;
   /** Replaces the GET request, for a resource that takes several. */
@@ -40,6 +42,7 @@ const maxPauseMs = 15_000;
 const pollTimeoutMs = 15_000;
 const outdatedMs = 20_000;
 const tookMs = new Map<string, number>();
+let mounts = 0;
 
 async function fetchTimed<T>(path: string, signal: AbortSignal): Promise<T> {
   const startedAt = performance.now();
@@ -50,10 +53,18 @@ async function fetchTimed<T>(path: string, signal: AbortSignal): Promise<T> {
 
 export function useResource<T>(
   path: string,
-  { everyMs = 5000, keepsOld, isEnabled = true, load = fetchTimed<T> }: ResourceOptions<T> = {},
+  {
+    isSnapshot = false,
+    everyMs = isSnapshot ? false : 5000,
+    keepsOld,
+    isEnabled = true,
+    load = fetchTimed<T>,
+  }: ResourceOptions<T> = {},
 ): Resource<T> {
+  const [mountId] = useState(() => ++mounts);
   const { data, error, dataUpdatedAt, isFetching, refetch } = useQuery<T>({
-    queryKey: [path],
+    queryKey: isSnapshot ? [path, mountId] : [path],
+    ...(isSnapshot && { staleTime: 'static', gcTime: 0 }),
     enabled: isEnabled,
     queryFn: ({ signal }) =>
       load(path, everyMs === false ? signal : AbortSignal.any([signal, AbortSignal.timeout(pollTimeoutMs)])),
@@ -71,5 +82,12 @@ export function useResource<T>(
     const timer = window.setTimeout(() => setOverdue(true), 1000);
     return () => window.clearTimeout(timer);
   }, [isFetching, dataUpdatedAt]);
-  return { data, problem, isOverdue, since: dataUpdatedAt, refresh: () => void refetch() };
+  // The last response of a deleted resource would show it as healthy.
+  return {
+    data: problem?.status === 404 ? undefined : data,
+    problem,
+    isOverdue,
+    since: dataUpdatedAt,
+    refresh: () => void refetch(),
+  };
 }

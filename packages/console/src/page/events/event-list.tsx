@@ -1,7 +1,7 @@
 /** Lists events with their time and reason. The details of an event expand inline. */
+import { clockText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
 import type { ClusterEvent } from '../../api/events.ts';
-import { clockText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { State } from '../components/state.tsx';
 

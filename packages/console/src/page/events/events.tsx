@@ -1,12 +1,14 @@
 /** The events page. Its filters are stored in the URL, so that a time range can be shared as a link. */
+import { clockText, countText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
 import type { ClusterEvent, EventPage } from '../../api/events.ts';
-import { countText } from '../../core/format.ts';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
+import { BoundInput } from '../components/bound-input.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { useCopy } from '../components/use-copy.ts';
+import { errorOf, instant } from '../data/parsers.ts';
 import { useResource } from '../data/use-resource.ts';
 import { EventList } from './event-list.tsx';
 
@@ -29,6 +31,8 @@ export function Events({ route }: { route: Route }): JSX.Element {
   const to = query.get('to') ?? '';
   const kind = query.get('kind') ?? '';
   const text = query.get('text') ?? '';
+  const isValid = [from, to].every((one) => errorOf(instant, one) === undefined);
+  const timeOf = (one: string): string => (one === '' || !isValid ? '' : String(instant.parse(one)));
   const choice = { from: timeOf(from), to: timeOf(to), kind, text };
   const given = Object.entries(choice).filter((pair): pair is [string, string] => (pair[1] ?? '') !== '');
   const path = `/events?${new URLSearchParams(given).toString()}`;
@@ -52,17 +56,12 @@ export function Events({ route }: { route: Route }): JSX.Element {
             </option>
           ))}
         </select>
-        <DebouncedInput type="search" label="Contains" value={text} onChange={(value) => set({ text: value })} />
-        <label class="quiet">
-          from{' '}
-          <DebouncedInput type="datetime-local" label="From" value={from} onChange={(value) => set({ from: value })} />
-        </label>
-        <label class="quiet">
-          to <DebouncedInput type="datetime-local" label="To" value={to} onChange={(value) => set({ to: value })} />
-        </label>
+        <DebouncedInput label="Contains" value={text} onChange={(value) => set({ text: value })} />
+        <BoundInput kind="time" label="From" value={from} onChange={(value) => set({ from: value })} />
+        <BoundInput kind="time" label="To" value={to} onChange={(value) => set({ to: value })} />
         <CopyLink />
       </div>
-      <Loaded resource={events}>{(data) => <Found page={data} isChosen={given.length > 0} />}</Loaded>
+      {isValid && <Loaded resource={events}>{(data) => <Found page={data} isChosen={given.length > 0} />}</Loaded>}
     </>
   );
 }
@@ -79,7 +78,7 @@ function Found({ page, isChosen }: { page: EventPage; isChosen: boolean }): JSX.
       <p class="quiet after">
         {more > 0 && `${countText(more)} older events are not shown: narrow the time range. `}
         {since > 0 &&
-          `For events before ${new Date(since).toLocaleString('sv')} or before a broker restart, also read the logs.`}
+          `For events before ${clockText(new Date(since), new Date())} or before a broker restart, also read the logs.`}
       </p>
     </>
   );
@@ -92,9 +91,4 @@ function CopyLink(): JSX.Element {
       {isCopied ? 'Copied' : 'Copy link'}
     </button>
   );
-}
-
-function timeOf(text: string): string | undefined {
-  const time = new Date(text).getTime();
-  return Number.isNaN(time) ? undefined : String(time);
 }

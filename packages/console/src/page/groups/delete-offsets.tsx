@@ -2,22 +2,32 @@
 import { shellArgument } from '@tidelog/base/shell-word';
 import type { GroupView, OffsetDeletion } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { offsetsFact } from '../../core/conditions.ts';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { pathOf } from '../data/api-client.ts';
+import { integer } from '../data/parsers.ts';
 
-/** Returns the `--topic` option of `tidelog groups`. An empty partition selects the whole topic. */
-export const topicOptionOf = (topic: string, partition: string): string =>
-  partition === '' ? `--topic ${topic}` : `--topic ${topic}:${partition}`;
+/** Returns the `--topic` option of `tidelog groups`. Without a partition, it selects the whole topic. */
+export const topicOptionOf = (topic: string, partition: number | undefined): string =>
+  partition === undefined ? `--topic ${topic}` : `--topic ${topic}:${partition}`;
 
-export function DeleteOffsets({ group: { groupId, type, topics } }: { group: GroupView }): JSX.Element {
+export function DeleteOffsets({ group: view }: { group: GroupView }): JSX.Element {
+  const { groupId, type, topics } = view;
   const change = (field: Fields): Change | undefined => {
     const topic = field('topic');
-    const partition = field('partition');
+    const partition = field.parse('partition', integer());
     if (topic === '') return undefined;
-    const body: OffsetDeletion = { topic, ...(partition !== '' && { partition: Number(partition) }) };
+    const body: OffsetDeletion = { topic, partition };
     const group = shellArgument(groupId, '--group');
     const command = `tidelog groups delete-offsets ${group} ${topicOptionOf(topic, partition)}`;
-    return { method: 'POST', path: pathOf('groups', groupId, 'offsets', 'delete'), body, command };
+    return {
+      method: 'POST',
+      path: pathOf('groups', groupId, 'offsets', 'delete'),
+      body,
+      expected: { offsets: offsetsFact(view, topic) },
+      command,
+    };
   };
   const isShare = type === 'share';
   return (
@@ -36,12 +46,7 @@ export function DeleteOffsets({ group: { groupId, type, topics } }: { group: Gro
             ))}
           </select>
         </label>
-        {!isShare && (
-          <label class="field">
-            Partition
-            <input name="partition" type="number" min={0} placeholder="All" />
-          </label>
-        )}
+        {!isShare && <Field label="Partition" name="partition" width="short" placeholder="All" />}
       </div>
     </ActionDialog>
   );

@@ -1,6 +1,6 @@
+import { countText } from '@tidelog/base/format';
 import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { GroupState } from './group-state.tsx';
 import { LagText } from './lag-text.tsx';

@@ -1,9 +1,10 @@
 /** The page of one consumer group or share group: its lag per partition, its members and the offset reset form. */
+import { countOf, countText, durationText } from '@tidelog/base/format';
 import { shellArgument, shellWord } from '@tidelog/base/shell-word';
 import type { GroupHistory, GroupMemberView, GroupView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { countOf, countText, durationText } from '../../core/format.ts';
+import { offsetsFact } from '../../core/conditions.ts';
 import { termsOf } from '../../core/group-terms.ts';
 import { goTo, linkTo } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
@@ -11,8 +12,7 @@ import { ConfirmByName } from '../components/confirm-by-name.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { TimeChart } from '../components/time-chart.tsx';
-import { fetchJson, pathOf } from '../data/api-client.ts';
-import { useAction } from '../data/use-action.ts';
+import { pathOf } from '../data/api-client.ts';
 import { useResource } from '../data/use-resource.ts';
 import { Findings } from '../health/findings.tsx';
 import { useFindings } from '../health/use-findings.ts';
@@ -29,10 +29,11 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
     .map((one) => ({ ...one, problem: one.withoutLag ?? one.problem }));
   const terms = termsOf(group.data?.type);
   const [isMoving, setMoving] = useState(false);
-  const remove = useAction(
-    () => fetchJson(pathOf('groups', groupId), { method: 'DELETE' }),
-    () => goTo([terms.section]),
-  );
+  const deletion = {
+    path: pathOf('groups', groupId),
+    method: 'DELETE',
+    command: `tidelog groups delete ${shellArgument(groupId, '--group')}`,
+  } as const;
   return (
     <>
       <header class="bar">
@@ -61,10 +62,10 @@ export function Group({ groupId }: { groupId: string }): JSX.Element {
               <ConfirmByName
                 label="Delete group"
                 name={groupId}
-                command={`tidelog groups delete ${shellArgument(groupId, '--group')}`}
-                action={remove}
+                change={{ ...deletion, expected: { offsets: offsetsFact(data) } }}
+                onDone={() => goTo([terms.section])}
               >
-                {terms.deletion}
+                <p>{terms.deletion}</p>
               </ConfirmByName>
             </footer>
           </>
@@ -139,7 +140,12 @@ function Offsets({ group: { type, offsets, members } }: { group: GroupView }): J
         {offsets.map(({ topic, partition, committed, end, lag, lagMs, memberId }) => (
           <tr key={`${topic}-${partition}`}>
             <td class="name">
-              <a href={linkTo(['topics', topic], { partition: String(partition) })}>
+              <a
+                href={linkTo(['topics', topic], {
+                  partition: String(partition),
+                  ...(committed !== undefined && lag !== 0 && { from: 'offset', at: String(committed) }),
+                })}
+              >
                 {topic}-{partition}
               </a>
             </td>

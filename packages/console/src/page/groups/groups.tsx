@@ -1,7 +1,7 @@
 /** The consumer groups page, sorted by lag. Share groups are on the queues page. */
+import { countOf, durationText } from '@tidelog/base/format';
 import type { GroupSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { countOf, durationText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';

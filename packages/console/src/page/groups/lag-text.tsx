@@ -1,5 +1,5 @@
+import { countOf, durationText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
-import { countOf, durationText } from '../../core/format.ts';
 
 /**
  * Shows lag as a duration when one is known. A record count alone says little, because ten thousand records can be a

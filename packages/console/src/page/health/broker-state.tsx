@@ -1,6 +1,6 @@
+import { durationText } from '@tidelog/base/format';
 import type { BrokerView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { durationText } from '../../core/format.ts';
 import { State } from '../components/state.tsx';
 
 /** `isStale` is true if the last request for the broker's state failed. */

@@ -1,7 +1,7 @@
 /** Displays the findings of the health model. */
+import { countOf } from '@tidelog/base/format';
 import type { Finding } from '@tidelog/operations/views';
 import type { ComponentChildren, JSX } from 'preact';
-import { countOf } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { State } from '../components/state.tsx';
 import { useResource } from '../data/use-resource.ts';

@@ -1,4 +1,5 @@
 /** The overview page: a one-sentence health summary, followed by brokers, throughput, events and consumer lag. */
+import { addressText, bytesText, countOf, countText, rateText } from '@tidelog/base/format';
 import type {
   BrokerView,
   ClusterView,
@@ -9,7 +10,6 @@ import type {
 } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import type { EventPage } from '../../api/events.ts';
-import { addressText, bytesText, countOf, countText, rateText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { RemoteStorageCard } from '../brokers/remote-storage.tsx';
 import { CommandFooter } from '../components/command.tsx';
@@ -27,6 +27,7 @@ import { isIncomplete, rolesText, staleVerdict, verdictOn } from './verdict.ts';
 export function Overview(): JSX.Element {
   const cluster = useResource<ClusterView>('/cluster', { everyMs: 3000 });
   const isStale = cluster.problem !== undefined || cluster.isOverdue;
+  if (cluster.problem?.status === 403) return <RestrictedOverview detail={cluster.problem.detail} />;
   return (
     <Loaded resource={cluster}>
       {(data) => (
@@ -52,6 +53,30 @@ export function Overview(): JSX.Element {
         </>
       )}
     </Loaded>
+  );
+}
+
+/** The overview for a user without Describe on the cluster. */
+function RestrictedOverview({ detail }: { detail: string }): JSX.Element {
+  return (
+    <>
+      <header class="health">
+        <h1>
+          <State tone="quiet">You may not see the health of the cluster.</State>
+        </h1>
+        <p class="prose">
+          You can use the <a href={linkTo(['topics'])}>topics</a>, <a href={linkTo(['groups'])}>groups</a> and{' '}
+          <a href={linkTo(['queues'])}>queues</a> that your ACLs allow.
+        </p>
+        <p class="quiet">{detail}</p>
+        <DeadJobs />
+      </header>
+      <Throughput isPartial={false} />
+      <section class="part two">
+        <LatestEvents />
+        <SlowestGroups isPartial={false} />
+      </section>
+    </>
   );
 }
 

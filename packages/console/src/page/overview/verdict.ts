@@ -1,7 +1,7 @@
 /** Summarizes the cluster's health in one sentence, with advice if it is unhealthy. */
+import { countText } from '@tidelog/base/format';
 import { causes, type Cause } from '@tidelog/operations/causes';
 import type { BrokerView, ClusterView, Finding } from '@tidelog/operations/views';
-import { countText } from '../../core/format.ts';
 import type { Tone } from '../components/state.tsx';
 
 export interface Verdict {
@@ -29,7 +29,10 @@ export function verdictOn({
   partitions,
   offline,
   underReplicated,
-}: Pick<ClusterView, 'findings' | 'partitions' | 'offline' | 'underReplicated'>): Verdict {
+  isRestricted,
+}: Pick<ClusterView, 'findings' | 'partitions' | 'offline' | 'underReplicated'> & {
+  readonly isRestricted?: boolean;
+}): Verdict {
   const [first, ...others] = findings;
   if (first !== undefined && first.severity !== 'info') {
     return { tone: toneOf(first), ...headlineOf(first), others };
@@ -40,6 +43,15 @@ export function verdictOn({
   if (offline.count > 0) return { tone: 'bad', text: 'Some partitions are offline.', others: findings };
   if ((underReplicated?.count ?? 0) > 0)
     return { tone: 'warn', text: 'Some partitions are under-replicated.', others: findings };
+  if (isRestricted === true) {
+    const text = partitions === 0 ? 'No topic is visible to you.' : 'The partitions that you may describe are in sync.';
+    return {
+      tone: partitions === 0 ? 'quiet' : 'good',
+      text,
+      advice: 'Your ACLs can hide other topics.',
+      others: findings,
+    };
+  }
   const inSync = partitions === 1 ? '1 partition is in sync.' : `All ${countText(partitions)} partitions are in sync.`;
   return { tone: 'good', text: partitions === 0 ? 'Ready for the first topic.' : inSync, others: findings };
 }

@@ -6,7 +6,8 @@ import { lineOf } from '../../core/payload-text.ts';
 import { BulkForm, type BulkItem } from '../components/bulk-form.tsx';
 import { Command } from '../components/command.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
-import { useSelection } from '../data/use-bulk-action.ts';
+import { useSelection, type BulkSteps } from '../data/use-bulk-action.ts';
+import { useSender } from '../data/use-change.ts';
 import { useResource, type Resource } from '../data/use-resource.ts';
 
 /** An empty string omits the parameter. */
@@ -37,7 +38,7 @@ export function useJobs(queue: string, query: Query): Resource<JobPage> {
 
 /** Loads one job without polling, so that a form keeps the user's changes if the job is removed. */
 export function useJob(queue: string, id: string): Resource<JobPage> {
-  return useResource(jobsPath(queue, { id }), { everyMs: false });
+  return useResource(jobsPath(queue, { id }), { isSnapshot: true });
 }
 
 interface RetryFormProps {
@@ -46,18 +47,34 @@ interface RetryFormProps {
   readonly close: () => void;
 }
 
-const words = { noun: 'job', verb: 'Retry', pastTense: 'Retried', missing: 'no longer dead' };
+interface DeadJob extends BulkItem {
+  readonly finishedAt: number;
+}
+
+const words = { noun: 'job', verb: 'Retry', pastTense: 'Retried', missing: 'retried or removed since the preview' };
 
 export function RetryForm({ queue, filter, close }: RetryFormProps): JSX.Element {
-  const newestFirst = useSelection<BulkItem>(async function* (signal) {
+  const newestFirst = useSelection<DeadJob>(async function* (signal) {
     for await (const { jobs } of pagesOf(queue, { ...filter, state: 'dead', limit: '500' }, signal)) {
-      yield jobs.map(({ id, error = '', value }) => ({ id, error, preview: lineOf(value) }));
+      yield jobs.map(({ id, error = '', value, finishedAt = 0 }) => ({
+        id,
+        error,
+        finishedAt,
+        preview: lineOf(value),
+      }));
     }
   });
-  const apply = async (batch: readonly BulkItem[], signal: AbortSignal): Promise<number> => {
-    const body = { ids: batch.map(({ id }) => id) };
-    return (await fetchJson<{ count: number }>(pathOf('queues', queue, 'redrive'), { method: 'POST', body, signal }))
-      .count;
+  const send = useSender();
+  const apply: BulkSteps<DeadJob>['apply'] = async (batch, { signal }) => {
+    // A job that has died again since the preview, or another job with its ID, was not shown.
+    const body = { ids: batch.map(({ id }) => id), diedUntil: newestFirst.items[0]?.finishedAt };
+    const { count } = await send<{ count: number }>({
+      path: pathOf('queues', queue, 'redrive'),
+      method: 'POST',
+      body,
+      signal,
+    });
+    return { changed: count };
   };
   const options = [
     filter.text && `--contains ${shellWord(filter.text)}`,
@@ -68,7 +85,7 @@ export function RetryForm({ queue, filter, close }: RetryFormProps): JSX.Element
       <BulkForm
         selection={{ ...newestFirst, items: newestFirst.items.toReversed() }}
         words={words}
-        apply={apply}
+        steps={{ apply }}
         close={close}
       >
         <p>The jobs return to the queue with their attempts reset, oldest first, and the workers run them again.</p>

@@ -1,4 +1,13 @@
 /** The jobs of a queue in one state or with one ID, and the buttons that change them. */
+import {
+  agoText,
+  clockText,
+  countOf,
+  countText,
+  durationText,
+  exactDurationText,
+  timeText,
+} from '@tidelog/base/format';
 import { shellWord } from '@tidelog/base/shell-word';
 import { jobLossWarnings } from '@tidelog/operations/job-loss';
 import { errorLine } from '@tidelog/operations/dead-letters';
@@ -6,14 +15,16 @@ import type { QueueStatus } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { JobView } from '../../api/queues.ts';
-import { agoText, countOf, countText, durationText } from '../../core/format.ts';
 import { lineOf } from '../../core/payload-text.ts';
 import { retentionText } from '../../core/queue-text.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
+import { settingLoss } from '../components/confirm-loss.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
-import { Loaded } from '../components/loaded.tsx';
+import { Field, type Fields } from '../components/field.tsx';
+import { Loaded, LoadedAt } from '../components/loaded.tsx';
 import { ModalButton } from '../components/modal-button.tsx';
+import { duration, instant, integer } from '../data/parsers.ts';
 import { PayloadView } from '../records/payload-view.tsx';
 import { RetryForm, useJobs } from './job-search.tsx';
 import { CopyJobForm } from './new-job.tsx';
@@ -46,12 +57,7 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
   return (
     <section>
       <div class="tools">
-        <DebouncedInput
-          type="search"
-          label="Find a job by ID"
-          value={id}
-          onChange={(text) => replaceQuery(route, { id: text })}
-        />
+        <DebouncedInput label="Find a job by ID" value={id} onChange={(text) => replaceQuery(route, { id: text })} />
         {state === 'dead' && count > 0 && (
           <ModalButton class="primary" label={isSearch ? 'Retry matches' : 'Retry all'} title="Retry dead jobs">
             {(close) => <RetryForm queue={queue} filter={filter} close={close} />}
@@ -63,6 +69,7 @@ export function Jobs({ queue, state, status, route }: JobsProps): JSX.Element {
         {id === '' && <JobFilters route={route} filter={filter} />}
       </div>
       {isFinished && <p class="quiet before">{retentionText(state, status.retention[state])}</p>}
+      {isSearch && <LoadedAt time={page.since} refresh={page.refresh} />}
       <Loaded resource={page}>
         {({ jobs, next }) => (
           <>
@@ -90,9 +97,8 @@ function JobFilters({ route, filter }: { route: Route; filter: Record<'text' | '
   const set = (name: string) => (text: string) => replaceQuery(route, { [name]: text, after: undefined });
   return (
     <div class="filters">
-      <DebouncedInput type="search" label="Data or error contains" value={filter.text} onChange={set('text')} />
+      <DebouncedInput label="Data or error contains" value={filter.text} onChange={set('text')} />
       <DebouncedInput
-        type="search"
         label="Filter"
         placeholder="Filter: value.total > 100"
         value={filter.where}
@@ -109,19 +115,38 @@ function Purge({ queue, state, count }: Pick<JobsProps, 'queue' | 'state'> & { c
       label="Purge"
       title={`Purge the ${state} jobs`}
       submitLabel={`Remove ${countOf(count, 'job')}`}
-      change={() => changeOf(queue, 'purge', { state }, ['purge', '--state', state])}
+      change={(field) =>
+        changeOf(queue, 'purge', { body: { state }, expected: field('any') === '' ? { [state]: count } : {} }, [
+          'purge',
+          '--state',
+          state,
+        ])
+      }
     >
       <p>All {state} jobs are removed permanently.</p>
+      <label class="switch">
+        <input type="checkbox" name="any" /> Even if their number has changed
+      </label>
     </ActionDialog>
   );
 }
+
+const scrollToTop = (): void => window.scrollTo(0, 0);
 
 export function PageLinks({ route, next }: { route: Route; next: string | undefined }): JSX.Element {
   const linkAfter = (after?: string): string => linkTo(route.parts, { ...Object.fromEntries(route.query), after });
   return (
     <p class="fields after">
-      {route.query.has('after') && <a href={linkAfter()}>First page</a>}
-      {next !== undefined && <a href={linkAfter(next)}>Next page</a>}
+      {route.query.has('after') && (
+        <a href={linkAfter()} onClick={scrollToTop}>
+          First page
+        </a>
+      )}
+      {next !== undefined && (
+        <a href={linkAfter(next)} onClick={scrollToTop}>
+          Next page
+        </a>
+      )}
     </p>
   );
 }
@@ -133,21 +158,23 @@ interface RetentionProps extends Pick<JobsProps, 'queue' | 'status'> {
 function Retention({ queue, state, status }: RetentionProps): JSX.Element {
   const bounds = status.retention[state];
   const retain = (field: Fields): Change => {
-    const [count, ageMs] = [field('count'), field('ageMs')].map((text) => (text === '' ? undefined : Number(text)));
+    const count = field.parse('count', integer());
+    const ageMs = field.parse('ageMs', duration(1));
     const flags = [field('count') && `--count ${count}`, field('ageMs') && `--age-ms ${ageMs}`].join(' ').trim();
-    const change = changeOf(queue, 'retain', { state, count, ageMs }, ['retain', '--state', state, flags || '--all']);
-    const warnings = jobLossWarnings(status, state, { count, ageMs });
-    return { ...change, loss: { name: 'the retention', items: 'jobs', warnings } };
+    const request = { body: { state, count, ageMs }, expected: { retention: status.retention } };
+    const change = changeOf(queue, 'retain', request, ['retain', '--state', state, flags || '--all']);
+    return { ...change, loss: settingLoss('the retention', 'jobs', jobLossWarnings(status, state, { count, ageMs })) };
   };
   return (
     <ActionDialog kind="plain" label="Retention" submitLabel="Save retention" change={retain}>
       <p>The oldest {state} jobs beyond either limit are removed permanently. An empty field means no limit.</p>
-      <label class="field">
-        Jobs to keep <input type="number" min="0" name="count" defaultValue={bounds.count} />
-      </label>
-      <label class="field">
-        Age in milliseconds <input type="number" min="1" name="ageMs" defaultValue={bounds.ageMs} />
-      </label>
+      <Field label="Jobs to keep" name="count" defaultValue={bounds.count} />
+      <Field
+        label="Age"
+        name="ageMs"
+        placeholder="7 days"
+        defaultValue={bounds.ageMs && exactDurationText(bounds.ageMs)}
+      />
     </ActionDialog>
   );
 }
@@ -169,9 +196,9 @@ function Job({ queue, job, isOpen }: { queue: string; job: JobView; isOpen: bool
         {error !== undefined && <p class="error">{isOpen ? error : errorLine(error)}</p>}
         {!isOpen && returnValue !== undefined && <p class="mono preview">Returned {returnValue}</p>}
         {job.progress !== undefined && <p class="mono">Progress {job.progress}</p>}
-        <p class="quiet" title={new Date(time).toJSON()}>
-          {event} {relativeText(time)}. Attempt {attempt}, priority {priority}, added {relativeText(createdAt)}.
-          {interruptions > 0 && ` Interrupted ${countOf(interruptions, 'time')}.`}
+        <p class="quiet">
+          {event} {relativeText(time)} ({clockText(new Date(time), new Date())}). Attempt {attempt}, priority {priority}
+          , added {relativeText(createdAt)}.{interruptions > 0 && ` Interrupted ${countOf(interruptions, 'time')}.`}
           {durationMs !== undefined && ` Ran for ${countText(durationMs)} ms.`}
         </p>
       </div>
@@ -198,7 +225,7 @@ function eventOf(state: string): string {
   return state === 'dead' ? 'Failed' : 'Due';
 }
 
-function ValuePreview({ value }: { value: NonNullable<JobView['value']> }): JSX.Element {
+export function ValuePreview({ value }: { value: NonNullable<JobView['value']> }): JSX.Element {
   const [isExpanded, setExpanded] = useState(false);
   return (
     <details onToggle={({ currentTarget }) => setExpanded(currentTarget.open)}>
@@ -226,11 +253,15 @@ function JobContent({ job: { value, headers = [] } }: { job: JobView }): JSX.Ele
   );
 }
 
-function JobActions({ queue, job: { id, state } }: { queue: string; job: JobView }): JSX.Element {
+function JobActions({ queue, job }: { queue: string; job: JobView }): JSX.Element {
+  const { id, state, createdAt, dueAt, finishedAt = null } = job;
   const word = shellWord(id);
+  const expected = { createdAt, state, finishedAt };
   const reschedule = (field: Fields): Change => {
-    const at = Date.parse(field('at')) || undefined;
-    return changeOf(queue, 'reschedule', { id, at }, ['reschedule', word, at ? `--at ${new Date(at).toJSON()}` : '']);
+    const at = field.parse('at', instant);
+    // A delayed job that has become due can still be rescheduled.
+    const request = { body: { id, at }, expected: { createdAt, dueAt } };
+    return changeOf(queue, 'reschedule', request, ['reschedule', word, at ? `--at ${new Date(at).toJSON()}` : '']);
   };
   return (
     <div class="fields">
@@ -240,7 +271,7 @@ function JobActions({ queue, job: { id, state } }: { queue: string; job: JobView
           label="Retry"
           title={`Retry job ${id}`}
           submitLabel="Retry job"
-          change={() => changeOf(queue, 'redrive', { ids: [id] }, ['redrive', '--id', word])}
+          change={() => changeOf(queue, 'redrive', { body: { ids: [id] }, expected }, ['redrive', '--id', word])}
         >
           <p>The job returns to the queue with its attempts reset, and a worker runs it again.</p>
         </ActionDialog>
@@ -258,9 +289,7 @@ function JobActions({ queue, job: { id, state } }: { queue: string; job: JobView
           submitLabel="Reschedule"
           change={reschedule}
         >
-          <label class="field">
-            Due time, or empty for now <input type="datetime-local" name="at" />
-          </label>
+          <Field label="Due time, or empty for now" name="at" placeholder={timeText(dueAt ?? createdAt)} />
         </ActionDialog>
       )}
       <ActionDialog
@@ -268,9 +297,11 @@ function JobActions({ queue, job: { id, state } }: { queue: string; job: JobView
         label="Remove"
         title={`Remove job ${id}`}
         submitLabel="Remove job"
-        change={() => changeOf(queue, 'cancel', { id }, ['cancel', word])}
+        change={() => changeOf(queue, 'cancel', { body: { id }, expected }, ['cancel', word])}
       >
-        <p>The job is removed permanently. If it is running, its signal aborts.</p>
+        <p>
+          The {state} job is removed permanently.{state === 'active' && ' Its signal aborts.'}
+        </p>
       </ActionDialog>
     </div>
   );

@@ -1,24 +1,27 @@
 /** The page of one job queue: its counts, throughput, limits, jobs and schedules. */
+import { countText, exactDurationText, timeText } from '@tidelog/base/format';
 import { shellWord } from '@tidelog/base/shell-word';
 import type { QueueHistory, QueueStatus, QueueSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import type { SchedulePage } from '../../api/queues.ts';
-import { countText, durationText } from '../../core/format.ts';
+import type { SchedulePage, ScheduleView } from '../../api/queues.ts';
+import { scheduleFact } from '../../core/conditions.ts';
 import { oldestDueText, queueState } from '../../core/queue-text.ts';
 import { goTo, linkTo, type Route } from '../app/route.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
 import { Command } from '../components/command.tsx';
 import { ConfirmByName } from '../components/confirm-by-name.tsx';
 import { Empty } from '../components/empty.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
 import { Tabs } from '../components/tabs.tsx';
 import { TimeChart } from '../components/time-chart.tsx';
-import { fetchJson, pathOf } from '../data/api-client.ts';
-import { useAction } from '../data/use-action.ts';
+import { pathOf } from '../data/api-client.ts';
+import { ChangeScope } from '../data/change-scope.ts';
+import { duration, integer } from '../data/parsers.ts';
 import { useResource } from '../data/use-resource.ts';
-import { jobFilterOf, Jobs, PageLinks, relativeText } from './jobs.tsx';
-import { NewJob, NewSchedule } from './new-job.tsx';
+import { jobFilterOf, Jobs, PageLinks, relativeText, ValuePreview } from './jobs.tsx';
+import { EditSchedule, NewJob } from './new-job.tsx';
 import { changeOf } from './queue-change.ts';
 
 const counted = [
@@ -47,19 +50,19 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
   const tab = route.parts[2] ?? 'waiting';
   const state = states.find(([key]) => key === tab)?.[0];
   return (
-    <>
+    <ChangeScope.Provider value={{ path: pathOf('queues', name), topicId: queue.data?.topicId }}>
       <header class="bar">
         <h1>
           <a href={linkTo(['queues'])}>Queues</a> <span class="mono">{name}</span>
         </h1>
         <div class="fields">
           {queue.data?.status && <QueueActions queue={name} status={queue.data.status} />}
-          {queue.data && <DeleteQueue queue={name} />}
+          {queue.data && <DeleteQueue {...queue.data} />}
         </div>
       </header>
       <Loaded resource={queue}>
         {(data) => (
-          <>
+          <div class="queue-view">
             <p class="summary before">
               <State tone={queueState(data).tone}>{queueState(data).text}</State>
             </p>
@@ -80,7 +83,7 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
                 ) : (
                   <section>
                     <div class="tools">
-                      <NewSchedule queue={name} />
+                      <EditSchedule queue={name} />
                     </div>
                     <Schedules queue={name} route={route} />
                   </section>
@@ -91,10 +94,10 @@ export function Queue({ name, route }: { name: string; route: Route }): JSX.Elem
               <Command text={`tidelog queues describe ${shellWord(name)}`} />
               <a href={linkTo(['topics', name])}>Show the topic</a>
             </footer>
-          </>
+          </div>
         )}
       </Loaded>
-    </>
+    </ChangeScope.Provider>
   );
 }
 
@@ -139,7 +142,7 @@ function Figures({ status }: Pick<OfQueue, 'status'>): JSX.Element {
     ...activity.map(([key, title]) => [title, countText(status[key])]),
     ['Oldest due', oldestDueText(status)],
     ...(concurrency ? [['Concurrency limit', countText(concurrency)]] : []),
-    ...(rate ? [[`Limit per ${durationText(rate.perMs)}`, countText(rate.max)]] : []),
+    ...(rate ? [[`Limit per ${exactDurationText(rate.perMs)}`, countText(rate.max)]] : []),
   ];
   return (
     <dl class="figures before">
@@ -155,11 +158,17 @@ function Figures({ status }: Pick<OfQueue, 'status'>): JSX.Element {
 
 function QueueActions({ queue, status: { isPaused, limits } }: OfQueue): JSX.Element {
   const pause = isPaused ? 'Resume' : 'Pause';
-  const limit = (field: Fields): Change => {
-    const concurrency = Number(field('concurrency')) || undefined;
-    const rate = field('max') === '' ? undefined : { max: Number(field('max')), perMs: Number(field('perMs')) };
+  const limit = (field: Fields): Change | undefined => {
+    const concurrency = field.parse('concurrency', integer({ min: 1 }));
+    const max = field.parse('max', integer({ min: 1 }));
+    const perMs = field.parse('perMs', duration(1));
+    if (max !== undefined && perMs === undefined) return undefined;
+    const rate = max === undefined ? undefined : { max, perMs };
     const flags = [concurrency && `--concurrency ${concurrency}`, rate && `--rate ${rate.max}/${rate.perMs}`];
-    return changeOf(queue, 'limits', { concurrency, rate }, ['limit', flags.join(' ').trim() || '--none']);
+    return changeOf(queue, 'limits', { body: { concurrency, rate }, expected: { limits } }, [
+      'limit',
+      flags.join(' ').trim() || '--none',
+    ]);
   };
   return (
     <>
@@ -168,40 +177,28 @@ function QueueActions({ queue, status: { isPaused, limits } }: OfQueue): JSX.Ele
         kind="plain"
         label={pause}
         submitLabel={`${pause} queue`}
-        change={() => changeOf(queue, 'pause', { isPaused: !isPaused }, [pause.toLowerCase()])}
+        change={() =>
+          changeOf(queue, 'pause', { body: { isPaused: !isPaused }, expected: { isPaused } }, [pause.toLowerCase()])
+        }
       >
         <p>While a queue is paused, its workers start no jobs. Active jobs continue, and jobs can still be added.</p>
       </ActionDialog>
       <ActionDialog kind="plain" label="Limits" submitLabel="Save limits" change={limit}>
         <p>The limits apply to all workers together. An empty field means no limit.</p>
-        <label class="field">
-          Active jobs <input type="number" min="1" name="concurrency" defaultValue={limits.concurrency} />
-        </label>
-        <label class="field">
-          Jobs per window <input type="number" min="1" name="max" defaultValue={limits.rate?.max} />
-        </label>
-        <label class="field">
-          Window in milliseconds{' '}
-          <input type="number" min="1" name="perMs" defaultValue={limits.rate?.perMs ?? 1000} required />
-        </label>
+        <Field label="Active jobs" name="concurrency" defaultValue={limits.concurrency} />
+        <Field label="Jobs per window" name="max" defaultValue={limits.rate?.max} />
+        <Field label="Window" name="perMs" defaultValue={exactDurationText(limits.rate?.perMs ?? 1000)} />
       </ActionDialog>
     </>
   );
 }
 
-function DeleteQueue({ queue }: Pick<OfQueue, 'queue'>): JSX.Element {
-  const deletion = useAction<void, unknown>(
-    () => fetchJson(pathOf('topics', queue), { method: 'DELETE' }),
-    () => goTo(['queues']),
-  );
+function DeleteQueue({ name, topicId }: QueueSummary): JSX.Element {
+  const command = `tidelog queues delete ${shellWord(name)}`;
+  const change: Change = { path: pathOf('topics', name), method: 'DELETE', expected: { topicId }, command };
   return (
-    <ConfirmByName
-      label="Delete queue"
-      name={queue}
-      command={`tidelog queues delete ${shellWord(queue)}`}
-      action={deletion}
-    >
-      All jobs and schedules are removed permanently. A running worker creates the queue again, empty.
+    <ConfirmByName label="Delete queue" name={name} change={change} onDone={() => goTo(['queues'])}>
+      <p>All jobs and schedules are removed permanently. A running worker creates the queue again, empty.</p>
     </ConfirmByName>
   );
 }
@@ -231,28 +228,41 @@ function ScheduleList({ queue, schedules }: { queue: string; schedules: Schedule
     );
   return (
     <ul class="jobs">
-      {schedules.map(({ id, cron, timeZone, everyMs = 0, nextAt }) => (
-        <li key={id}>
-          <div>
-            <p class="mono">{id}</p>
-            <p class="quiet">
-              {cron ? `${cron} (${timeZone})` : `Every ${durationText(everyMs)}`}. Next job:{' '}
-              {nextAt === undefined ? 'never' : relativeText(nextAt)}.
-            </p>
-          </div>
-          <div class="fields">
-            <ActionDialog
-              kind="danger"
-              label="Remove"
-              title={`Remove schedule ${id}`}
-              submitLabel="Remove schedule"
-              change={() => changeOf(queue, 'unschedule', { id }, ['unschedule', shellWord(id)])}
-            >
-              <p>The schedule adds no more jobs, unless an application declares it again.</p>
-            </ActionDialog>
-          </div>
-        </li>
+      {schedules.map((schedule) => (
+        <Schedule key={schedule.id} queue={queue} schedule={schedule} />
       ))}
     </ul>
+  );
+}
+
+function Schedule({ queue, schedule }: { queue: string; schedule: ScheduleView }): JSX.Element {
+  const { id, cron, timeZone, everyMs = 0, nextAt, job } = schedule;
+  const removal = { body: { id }, expected: { schedule: scheduleFact(schedule) } };
+  return (
+    <li>
+      <div>
+        <p>
+          <span class="mono">{id}</span> {job?.name}
+        </p>
+        <p class="quiet">
+          {cron ? `${cron} (${timeZone})` : `Every ${exactDurationText(everyMs)}`}. Next job:{' '}
+          {nextAt === undefined ? 'never' : `${timeText(nextAt)}, ${relativeText(nextAt)}`}.
+          {job && ` Priority ${job.priority}.`}
+        </p>
+      </div>
+      <div class="fields">
+        <EditSchedule queue={queue} of={schedule} />
+        <ActionDialog
+          kind="danger"
+          label="Remove"
+          title={`Remove schedule ${id}`}
+          submitLabel="Remove schedule"
+          change={() => changeOf(queue, 'unschedule', removal, ['unschedule', shellWord(id)])}
+        >
+          <p>The schedule adds no more jobs, unless an application declares it again.</p>
+        </ActionDialog>
+      </div>
+      {job?.value && <ValuePreview value={job.value} />}
+    </li>
   );
 }

@@ -1,9 +1,9 @@
 /** Shows a key or value of a record or a job as JSON, text or hex. */
+import { bytesText } from '@tidelog/base/format';
 import { Check, Copy } from 'lucide-preact';
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Payload } from '../../api/records.ts';
-import { bytesText } from '../../core/format.ts';
 import { jsonTree, type JsonTree } from '../../core/json-tree.ts';
 import { bestForm, hexText, isTruncated, textOf, type Form } from '../../core/payload-text.ts';
 import { linkTo } from '../app/route.ts';

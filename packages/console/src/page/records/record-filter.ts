@@ -1,6 +1,8 @@
 /** Reads the record filters from the URL, and converts them to API queries and to a `tidelog consume` command. */
 import { shellWord } from '@tidelog/base/shell-word';
+import type { ReplaySelection } from '@tidelog/operations/views';
 import type { LiveQuery } from '../../api/records.ts';
+import { boundParsers, errorOf } from '../data/parsers.ts';
 import type { SearchQuery } from '../data/use-record-search.ts';
 
 export const starts = {
@@ -13,7 +15,7 @@ type Start = keyof typeof starts;
 
 export interface RecordFilter {
   readonly from: Start;
-  /** The start offset, or the start time in the format of a `datetime-local` input. */
+  /** The start offset, or the start time in ISO 8601 format. */
   readonly at: string;
   /** The end, which is excluded, in the format of `at`. */
   readonly until: string;
@@ -48,18 +50,25 @@ export function isSearch({ text, key, where }: RecordFilter): boolean {
   return text !== '' || key !== '' || where !== '';
 }
 
+/** Returns false if the start or the end is invalid. The other functions of this file then throw. */
+export function hasValidRange({ from, at, until }: RecordFilter): boolean {
+  return (
+    (from !== 'offset' && from !== 'time') ||
+    [at, until].every((text) => errorOf(boundParsers[from], text) === undefined)
+  );
+}
+
 export function searchQueryOf(filter: RecordFilter): SearchQuery {
   const { from, at, until, cursor } = filter;
-  const positions: Record<Start, SearchQuery> = {
-    newest: {},
-    oldest: { from: 'oldest' },
-    offset: { offset: Number(at), ...(until !== '' && { endOffset: Number(until) }) },
-    time: {
-      ...(at === '' ? { from: 'oldest' } : { time: new Date(at).getTime() }),
-      ...(until !== '' && { endTime: new Date(until).getTime() }),
-    },
+  const rest = { ...conditionsOf(filter), ...(cursor !== '' && { cursor }) };
+  if (from === 'newest') return rest;
+  if (from === 'oldest') return { from, ...rest };
+  const [start, end] = [at, until].map((text) => (text === '' ? undefined : boundParsers[from].parse(text)));
+  return {
+    from: 'oldest',
+    ...(from === 'offset' ? { offset: start, endOffset: end } : { time: start, endTime: end }),
+    ...rest,
   };
-  return { ...positions[from], ...conditionsOf(filter), ...(cursor !== '' && { cursor }) };
 }
 
 /** Returns the query for all pages of the view, oldest first. */
@@ -91,27 +100,31 @@ export function commandOf(topic: TopicShape, filter: RecordFilter): string {
   return `tidelog consume ${topic.name}${optionsOf(topic, filter)}${filter.isLive ? '' : ' --exit'}`;
 }
 
-/** Returns the options that select the view's records, each with a leading space. */
-export function optionsOf(topic: TopicShape, filter: RecordFilter): string {
+/** Returns the view's filters as the options of the CLI give them, so that either can continue the other's replay. */
+export function selectionOf(topic: TopicShape, filter: RecordFilter): ReplaySelection {
   const { partition, key, text, where, showsUncommitted } = filter;
-  const options = {
-    partition,
-    from: filter.isLive ? 'latest' : positionOptionOf(filter.from, filter.at),
-    until: positionOptionOf(filter.from, filter.until),
-    'with-key': key,
-    contains: text,
-    filter: where,
-    'isolation-level': showsUncommitted ? 'read_uncommitted' : '',
-  };
-  const given = Object.entries(options).filter(([, value]) => value !== '');
+  const from = filter.isLive ? 'latest' : positionOptionOf(filter.from, filter.at);
+  const until = positionOptionOf(filter.from, filter.until);
   // The CLI accepts an offset only with explicit partitions.
-  const needsPartitions = partition === '' && filter.from === 'offset' && options.from + options.until !== '';
-  const partitions = needsPartitions ? topic.partitionList.map((one) => ` -p ${one.partition}`) : [];
-  return [...partitions, ...given.map(([name, value]) => ` --${name} ${shellWord(value)}`)].join('');
+  const implied =
+    filter.from === 'offset' && (from ?? until) !== undefined ? topic.partitionList.map((one) => one.partition) : [];
+  const conditions = { key: key || undefined, text: text || undefined, where: where || undefined };
+  const isolation = showsUncommitted ? 'read_uncommitted' : undefined;
+  return { partitions: partition === '' ? implied : [Number(partition)], from, until, ...conditions, isolation };
 }
 
-function positionOptionOf(from: Start, at: string): string {
-  if (from === 'offset') return at;
-  const time = new Date(at);
-  return from === 'time' && !Number.isNaN(time.getTime()) ? time.toISOString() : '';
+/** Returns the options that select the view's records, each with a leading space. */
+export function optionsOf(topic: TopicShape, filter: RecordFilter): string {
+  const { partitions = [], from, until, key, text, where, isolation } = selectionOf(topic, filter);
+  const options = { from, until, 'with-key': key, contains: text, filter: where, 'isolation-level': isolation };
+  return [
+    ...partitions.map((one) => ` ${filter.partition === '' ? '-p' : '--partition'} ${one}`),
+    ...Object.entries(options).map(([name, value]) => (value === undefined ? '' : ` --${name} ${shellWord(value)}`)),
+  ].join('');
+}
+
+function positionOptionOf(from: Start, at: string): string | undefined {
+  if (at === '' || (from !== 'offset' && from !== 'time')) return undefined;
+  const position = boundParsers[from].parse(at);
+  return from === 'offset' ? String(position) : new Date(position).toISOString();
 }

@@ -1,8 +1,8 @@
 /** A table of records whose rows expand inline. The arrow keys move between rows. */
+import { clockText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordView } from '../../api/records.ts';
-import { clockText } from '../../core/format.ts';
 import { lineOf } from '../../core/payload-text.ts';
 import { RecordDetail } from './record-detail.tsx';
 import { letterOf } from './replay.tsx';
@@ -65,7 +65,7 @@ function RecordRow({ topic, record, isOpen, toggle }: RecordRowProps): JSX.Eleme
             {offset}
           </button>
         </td>
-        <td class="mono key">{key === null ? <i>null</i> : lineOf(key)}</td>
+        <td class="mono key">{key === null ? <i>null</i> : <span>{lineOf(key)}</span>}</td>
         <td class="mono value">
           {error !== undefined && (
             <span class="error" title={error}>

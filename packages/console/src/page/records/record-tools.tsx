@@ -2,6 +2,7 @@
 import type { TopicView } from '@tidelog/operations/views';
 import type { ComponentChildren, JSX } from 'preact';
 import { replaceQuery, type QueryChange, type Route } from '../app/route.ts';
+import { BoundInput } from '../components/bound-input.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Switch } from '../components/switch.tsx';
 import { starts, type RecordFilter } from './record-filter.ts';
@@ -13,13 +14,7 @@ interface RecordToolsProps {
   readonly children: ComponentChildren;
 }
 
-const bounds = {
-  offset: {
-    start: { type: 'number', label: 'Offset' },
-    end: { type: 'number', label: 'End offset', placeholder: 'End' },
-  },
-  time: { start: { type: 'datetime-local', label: 'Time' }, end: { type: 'datetime-local', label: 'End time' } },
-} as const;
+const boundLabels = { offset: ['Offset', 'End offset'], time: ['Time', 'End time'] } as const;
 
 export function RecordTools({ topic, route, choice, children }: RecordToolsProps): JSX.Element {
   const { from, at, until, partition, text, key, where, showsUncommitted, isLive } = choice;
@@ -40,10 +35,21 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
       </select>
       {(from === 'offset' || from === 'time') && (
         <>
-          <DebouncedInput {...bounds[from].start} value={at} onChange={(value) => set({ at: value })} />
-          <label class="switch">
-            until <DebouncedInput {...bounds[from].end} value={until} onChange={(value) => set({ until: value })} />
-          </label>
+          <BoundInput
+            key={from}
+            kind={from}
+            label={boundLabels[from][0]}
+            value={at}
+            onChange={(value) => set({ at: value })}
+          />
+          <span>until</span>
+          <BoundInput
+            key={`${from} end`}
+            kind={from}
+            label={boundLabels[from][1]}
+            value={until}
+            onChange={(value) => set({ until: value })}
+          />
         </>
       )}
       <select
@@ -62,10 +68,9 @@ export function RecordTools({ topic, route, choice, children }: RecordToolsProps
       <Switch label="Live" isOn={isLive} onChange={(value) => set({ live: value })} />
       <span class="actions">{children}</span>
       <div class="filters">
-        <DebouncedInput type="search" label="Key" value={key} onChange={(value) => set({ key: value })} />
-        <DebouncedInput type="search" label="Contains" value={text} onChange={(value) => set({ text: value })} />
+        <DebouncedInput label="Key" value={key} onChange={(value) => set({ key: value })} />
+        <DebouncedInput label="Contains" value={text} onChange={(value) => set({ text: value })} />
         <DebouncedInput
-          type="search"
           label="Filter"
           placeholder="Filter: value.total > 100 and header.source = web"
           value={where}

@@ -1,30 +1,30 @@
 /** The records tab of a topic. It shows pages of records, the results of a search, or the live stream. */
+import { countOf } from '@tidelog/base/format';
 import type { ConfigView, TopicView } from '@tidelog/operations/views';
-import { Download, RotateCw } from 'lucide-preact';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordPage, RecordView } from '../../api/records.ts';
-import { countOf } from '../../core/format.ts';
-import { recordLine } from '../../core/record-export.ts';
 import { goTo, replaceQuery, type Route } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
-import { Skeleton } from '../components/loaded.tsx';
+import { LoadedAt, Skeleton } from '../components/loaded.tsx';
 import { ModalButton } from '../components/modal-button.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { pathOf } from '../data/api-client.ts';
-import { saveFile } from '../data/save-file.ts';
 import { useLiveRecords, type Live } from '../data/use-live-records.ts';
 import { useRecordSearch } from '../data/use-record-search.ts';
 import { useResource } from '../data/use-resource.ts';
+import { Download } from './download.tsx';
 import {
   commandOf,
   filterOf,
+  hasValidRange,
   isSearch,
   liveQueryOf,
   optionsOf,
   searchQueryOf,
+  selectionOf,
   wholeQueryOf,
   type RecordFilter,
 } from './record-filter.ts';
@@ -38,29 +38,17 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
   const choice = filterOf(route.query);
   const { isLive } = choice;
   const [isWriting, setWriting] = useState(false);
-  const search = useRecordSearch(topic.name, searchQueryOf(choice), { continues: !isLive });
+  const isValid = hasValidRange(choice);
+  const search = useRecordSearch(topic.name, isValid ? searchQueryOf(choice) : undefined, { continues: !isLive });
   const { page, problem, status } = search;
   const live = useLiveRecords(isLive ? `${pathOf('topics', topic.name, 'live')}?${liveQueryOf(choice)}` : undefined);
   const records = withLiveRecords(page?.records ?? [], live.records);
   const isInvalid = problem?.title === 'INVALID_FILTER';
   const isFinal = status === 'done' && page !== undefined;
   const showsProgress = !isLive && (problem === undefined ? isSearch(choice) : page !== undefined);
-  const download = (): void => {
-    saveFile(`${topic.name}.jsonl`, records.map((record) => `${recordLine(topic.name, record)}\n`).join(''));
-  };
   return (
     <>
       <RecordTools topic={topic} route={route} choice={choice}>
-        <button
-          type="button"
-          class="icon"
-          onClick={search.restart}
-          disabled={isLive}
-          aria-label="Refresh"
-          title="Refresh"
-        >
-          <RotateCw size={14} />
-        </button>
         <button
           type="button"
           hidden={topic.isInternal}
@@ -69,7 +57,7 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
         >
           {isWriting ? 'Close' : 'Produce record'}
         </button>
-        {!isLive && !topic.isInternal && <ReplayButton topic={topic} choice={choice} records={records} />}
+        {isValid && !isLive && !topic.isInternal && <ReplayButton topic={topic} choice={choice} records={records} />}
       </RecordTools>
       {isWriting && <WriteRecord topic={topic} onWritten={search.restart} />}
       {isInvalid && <FilterHelp error={problem.detail} />}
@@ -78,19 +66,25 @@ export function Records({ topic, route }: { topic: TopicView; route: Route }): J
       {page !== undefined && (
         <PageNotes page={page} showUncommitted={() => replaceQuery(route, { uncommitted: 'on', cursor: undefined })} />
       )}
-      {showsProgress && <SearchProgress search={search} />}
+      {showsProgress && isValid && <SearchProgress search={search} />}
+      {isFinal && <MissingRecord choice={choice} page={page} />}
+      {!isLive && isValid && <LoadedAt time={search.loadedAt} refresh={search.restart} />}
       {page === undefined && status === 'running' && <Skeleton />}
       {isFinal && records.length === 0 && <NoRecords topic={topic.name} choice={choice} page={page} />}
       {records.length > 0 && <RecordTable topic={topic.name} records={records} isStale={search.isStale && !isLive} />}
       <div class="fields paging">
         {!isLive && <Pager route={route} next={isFinal && page.remaining > 0 ? page.cursor : undefined} />}
-        {records.length > 0 && (
-          <button type="button" class="labeled" onClick={download} title="One JSON object per line">
-            <Download size={14} /> Download {countOf(records.length, 'record')}
-          </button>
+        {records.length > 0 && isValid && (
+          <ModalButton
+            class=""
+            label={isSearch(choice) ? 'Download matches' : 'Download all'}
+            title={`Download records of ${topic.name}`}
+          >
+            {(close) => <Download topic={topic.name} query={wholeQueryOf(choice)} close={close} />}
+          </ModalButton>
         )}
       </div>
-      <CommandFooter text={commandOf(topic, choice)} />
+      {isValid && <CommandFooter text={commandOf(topic, choice)} />}
     </>
   );
 }
@@ -112,7 +106,13 @@ function ReplayButton({ topic, choice, records }: ReplayButtonProps): JSX.Elemen
       title={`Replay ${hasLetters ? 'dead letters' : 'records'} of ${topic.name}`}
     >
       {(close) => (
-        <ReplayForm topic={topic.name} source={wholeQueryOf(choice)} options={optionsOf(topic, choice)} close={close} />
+        <ReplayForm
+          topic={topic.name}
+          source={wholeQueryOf(choice)}
+          filters={selectionOf(topic, choice)}
+          options={optionsOf(topic, choice)}
+          close={close}
+        />
       )}
     </ModalButton>
   );
@@ -125,6 +125,20 @@ function ReplayButton({ topic, choice, records }: ReplayButtonProps): JSX.Elemen
 function withLiveRecords(old: readonly RecordView[], live: readonly RecordView[]): readonly RecordView[] {
   const known = new Set(live.map(keyOf));
   return [...live, ...old.filter((one) => !known.has(keyOf(one)))];
+}
+
+/** A link to a record selects its offset, so the list would silently start with another one if it was deleted. */
+function MissingRecord({ choice, page }: { choice: RecordFilter; page: RecordPage }): JSX.Element | null {
+  const { from, at, partition, cursor } = choice;
+  const [first] = page.records;
+  const isLink = from === 'offset' && at !== '' && partition !== '' && cursor === '' && !isSearch(choice);
+  if (!isLink || first === undefined || String(first.offset) === at) return null;
+  return (
+    <p class="note">
+      Offset {at} has no record. It was deleted or aborted, or is a transaction marker. The list starts at offset{' '}
+      {first.offset}.
+    </p>
+  );
 }
 
 function NoRecords({ topic, choice, page }: { topic: string; choice: RecordFilter; page: RecordPage }): JSX.Element {

@@ -1,6 +1,8 @@
 /** The dialog that copies records, such as dead letters, to another topic. */
+import { countOf, countText } from '@tidelog/base/format';
 import { shellWord } from '@tidelog/base/shell-word';
 import {
+  atLeastOnceText,
   compactionWarning,
   deadLetterOf,
   isDeadLetterHeader,
@@ -9,18 +11,19 @@ import {
   suggestReplayTopic,
   type DeadLetter,
 } from '@tidelog/operations/dead-letters';
-import type { ConfigView, TopicSummary, TopicView } from '@tidelog/operations/views';
+import type { ConfigView, ReplaySelection, TopicSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import type { RecordPage, RecordView, Replay, Replayed } from '../../api/records.ts';
-import { countOf } from '../../core/format.ts';
+import { useMemo, useState } from 'preact/hooks';
+import type { RecordPage, RecordView } from '../../api/records.ts';
 import { lineOf } from '../../core/payload-text.ts';
 import { BulkForm, type BulkItem } from '../components/bulk-form.tsx';
 import { Command } from '../components/command.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
 import { fetchJson, pathOf, ProblemError } from '../data/api-client.ts';
 import { useSelection } from '../data/use-bulk-action.ts';
 import type { SearchQuery } from '../data/use-record-search.ts';
 import { useResource } from '../data/use-resource.ts';
+import { useReplay } from './use-replay.ts';
 
 export function letterOf({ headers }: RecordView): DeadLetter | undefined {
   return deadLetterOf((name) => {
@@ -39,6 +42,8 @@ interface ReplayFormProps {
   readonly topic: string;
   /** The records to replay, or the search that finds them. */
   readonly source: readonly RecordView[] | SearchQuery;
+  /** Identifies the replay, so that it can be continued later. */
+  readonly filters: ReplaySelection;
   /** The options of `tidelog topics replay` that select the same records. */
   readonly options?: string;
   readonly close: () => void;
@@ -48,7 +53,7 @@ const words = { verb: 'Replay', pastTense: 'Replayed', missing: 'deleted after t
 const pageSize = 500;
 const maxListedTopics = 1000;
 
-export function ReplayForm({ topic, source, options, close }: ReplayFormProps): JSX.Element {
+export function ReplayForm({ topic, source, filters, options, close }: ReplayFormProps): JSX.Element {
   const [typed, setTyped] = useState<string>();
   const [sourceId, setSourceId] = useState<string>();
   const [omitted, setOmitted] = useState(0);
@@ -61,44 +66,46 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
       yield replayable;
     }
   });
-  const { target, names, warning, isChecked } = useTarget(topic, typed, selection.items);
-  const apply = async (batch: readonly SelectedRecord[], signal: AbortSignal): Promise<number> => {
-    // A new suggestion must not redirect the remaining batches.
-    setTyped(target);
-    const body: Replay = {
-      source: topic,
-      sourceId,
-      records: batch.map(({ partition, offset }) => ({ partition, offset })),
-    };
-    return (await fetchJson<Replayed>(pathOf('topics', target, 'replay'), { method: 'POST', body, signal })).count;
-  };
+  const checked = useTarget(topic, typed, selection.items);
+  const { target, isChecked } = checked;
+  const replay = useReplay({ source: topic, sourceId, target: isChecked ? target : undefined, filters });
+  const { state, steps } = replay;
+  const items = useMemo(() => {
+    const rest = selection.items.filter(({ partition, offset }) => offset >= (state?.positions[partition] ?? 0));
+    // The broker copies a batch in this order, so a rejected record divides it into a done and a remaining part.
+    return rest.sort((a, b) => a.partition - b.partition || a.offset - b.offset);
+  }, [selection.items, state]);
+  const copiedBefore = selection.items.length - items.length;
+  const isAtLeastOnce = steps !== undefined && state === undefined;
   return (
-    <div class="stack">
+    // A new suggestion must not redirect the remaining batches.
+    <div class="stack" onSubmit={() => setTyped(target)}>
       <BulkForm
-        selection={selection}
+        selection={{ ...selection, items }}
         words={{ ...words, noun: replayNoun(selection.items) }}
-        apply={isChecked ? apply : undefined}
+        steps={steps}
+        isAtLeastOnce={isAtLeastOnce}
         close={close}
       >
-        <label class="field">
-          Target topic
-          <input
-            class="mono"
-            list="replay-topics"
-            value={target}
-            placeholder="An existing topic"
-            autocomplete="off"
-            onInput={({ currentTarget }) => setTyped(currentTarget.value.trim())}
-          />
-        </label>
-        <datalist id="replay-topics">
-          {names.slice(0, maxListedTopics).map((name) => (
-            <option key={name} value={name} />
-          ))}
-        </datalist>
-        {warning !== undefined && <p class="note">{warning}</p>}
+        <TargetField {...checked} onChange={setTyped} />
+        {replay.problem !== undefined && <ProblemNote problem={replay.problem} />}
+        {isAtLeastOnce && <p class="note">{atLeastOnceText}</p>}
+        {copiedBefore > 0 && (
+          <div class="note">
+            <p>
+              An unfinished replay has copied or skipped {countText(copiedBefore)} of these. This one continues with the
+              rest.
+            </p>
+            <div class="fields">
+              <button type="button" onClick={replay.restart}>
+                Start again
+              </button>
+            </div>
+          </div>
+        )}
         <p>
           Every consumer group of the target receives the copies, without any known dead-letter headers.{' '}
+          {state !== undefined && 'Consumers with read_committed get each copy once, even after a failure. '}
           {originalsRemainText}
         </p>
         {omitted > 0 && (
@@ -115,24 +122,58 @@ export function ReplayForm({ topic, source, options, close }: ReplayFormProps): 
   );
 }
 
-/** Returns the typed or suggested target. `isChecked` is false if it is empty or the source, or still loading. */
+function TargetField({
+  target,
+  names,
+  error,
+  warning,
+  onChange,
+}: ReturnType<typeof useTarget> & { onChange: (name: string) => void }): JSX.Element {
+  return (
+    <>
+      <label class="field">
+        Target topic
+        <input
+          class="mono"
+          list="replay-topics"
+          value={target}
+          placeholder="An existing topic"
+          aria-invalid={error !== undefined}
+          autocomplete="off"
+          onInput={({ currentTarget }) => onChange(currentTarget.value.trim())}
+        />
+      </label>
+      <datalist id="replay-topics">
+        {names.slice(0, maxListedTopics).map((name) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
+      {error !== undefined && <small class="invalid">{error}</small>}
+      {warning !== undefined && <p class="note">{warning}</p>}
+    </>
+  );
+}
+
+/** Returns the typed or suggested target. `isChecked` is true once it is known to exist, with any warning. */
 function useTarget(source: string, typed: string | undefined, records: readonly SelectedRecord[]) {
-  const { data: topics = [] } = useResource<TopicSummary[]>('/topics', { everyMs: false });
-  const names = topics
+  const { data: topics } = useResource<TopicSummary[]>('/topics', { isSnapshot: true });
+  const names = (topics ?? [])
     .filter(({ name, isInternal, isQueue }) => name !== source && !isInternal && !isQueue)
     .map(({ name }) => name);
   const target = typed ?? suggestReplayTopic(source, records, names) ?? '';
+  const exists = target !== source && topics?.some(({ name }) => name === target) === true;
   const { data, problem } = useResource<ConfigView[]>(pathOf('topics', target, 'configs'), {
-    everyMs: false,
-    isEnabled: target !== '',
+    isSnapshot: true,
+    isEnabled: exists,
   });
-  if (target === source) {
-    return { target, names, isChecked: false, warning: `Cannot replay the records of ${source} into the same topic.` };
-  }
-  const isChecked = (data ?? problem) !== undefined;
+  const isChecked = exists && (data ?? problem) !== undefined;
   const policy = data?.find(({ name }) => name === 'cleanup.policy')?.value;
-  const exists = data !== undefined || names.includes(target);
-  return { target, names, isChecked, warning: isChecked && exists ? compactionWarning(target, policy) : undefined };
+  const reason =
+    target === source
+      ? `Cannot replay the records of ${source} into the same topic.`
+      : `Topic ${target} does not exist, or you may not describe it.`;
+  const error = exists || target === '' || topics === undefined ? undefined : reason;
+  return { target, names, isChecked, error, warning: isChecked ? compactionWarning(target, policy) : undefined };
 }
 
 function replayableOf(record: RecordView): SelectedRecord[] {

@@ -1,81 +1,67 @@
 /** The dialog that produces an exact copy of a record to the same or another topic. */
 import type { TopicSummary } from '@tidelog/operations/views';
-import { Send } from 'lucide-preact';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useContext, useState } from 'preact/hooks';
 import type { Resend, WrittenRecord } from '../../api/records.ts';
 import { linkTo } from '../app/route.ts';
-import { Modal } from '../components/modal.tsx';
+import { Field, Form, useForm } from '../components/field.tsx';
+import { ModalButton } from '../components/modal-button.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
-import { fetchJson, pathOf } from '../data/api-client.ts';
-import { textOfField } from '../data/text-of-field.ts';
-import { useAction } from '../data/use-action.ts';
+import { pathOf } from '../data/api-client.ts';
+import { ChangeScope } from '../data/change-scope.ts';
+import { exactName, integer } from '../data/parsers.ts';
+import { useChange, type ChangeRequest } from '../data/use-change.ts';
 import { useResource } from '../data/use-resource.ts';
 
 export function ResendRecord({ source }: Pick<Resend, 'source'>): JSX.Element {
-  const [isOpen, setOpen] = useState(false);
-  const close = (): void => setOpen(false);
   return (
-    <>
-      <button type="button" class="small" onClick={() => setOpen(true)}>
-        <Send size={12} /> Resend
-      </button>
-      <Modal title={`Resend record ${source.partition}@${source.offset}`} isOpen={isOpen} onClose={close}>
-        {isOpen && <ResendForm source={source} close={close} />}
-      </Modal>
-    </>
+    <ModalButton class="small" label="Resend" title={`Resend record ${source.partition}@${source.offset}`}>
+      {(close) => <ResendForm source={source} close={close} />}
+    </ModalButton>
   );
+}
+
+interface Resending extends ChangeRequest {
+  readonly topic: string;
 }
 
 function ResendForm({ source, close }: Pick<Resend, 'source'> & { close: () => void }): JSX.Element {
   const { data: topics = [] } = useResource<TopicSummary[]>('/topics', { everyMs: false });
-  const { run, outcome, problem, isRunning } = useAction(async ({ topic, body }: { topic: string; body: Resend }) => {
-    return { topic, ...(await fetchJson<WrittenRecord>(pathOf('topics', topic, 'resend'), { method: 'POST', body })) };
+  const sourceId = useContext(ChangeScope)?.topicId;
+  const [outcome, setOutcome] = useState<Resend['source']>();
+  const { run, problem, isRunning } = useChange((written: WrittenRecord, { topic }: Resending) =>
+    setOutcome({ topic, ...written }),
+  );
+  const form = useForm((field): Resending | undefined => {
+    const topic = field.parse('topic', exactName);
+    const body: Resend = { source, partition: field.parse('partition', integer()) };
+    if (topic === undefined) return undefined;
+    return { topic, path: pathOf('topics', topic, 'resend'), method: 'POST', body, expected: { sourceId } };
   });
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    const form = event.currentTarget as HTMLFormElement;
-    const partition = textOfField(form, 'partition');
-    const body = { source, ...(partition !== '' && { partition: Number(partition) }) };
-    run({ topic: textOfField(form, 'topic'), body });
-  };
   return (
-    <form class="stack" onSubmit={submit}>
+    <Form state={form} class="stack" onSubmit={run}>
       <p>
         The copy has the same key, value and headers, and a new timestamp. By default, a copy in the same topic goes to
         the same partition.
       </p>
       <div class="fields">
-        <label class="field grow">
-          Topic
-          <input
-            name="topic"
-            class="mono"
-            list="resend-topics"
-            defaultValue={source.topic}
-            autocomplete="off"
-            required
-          />
-        </label>
+        <Field label="Topic" name="topic" width="grow" list="resend-topics" defaultValue={source.topic} />
         <datalist id="resend-topics">
           {topics.slice(0, 1000).map(({ name, isInternal }) => isInternal || <option key={name} value={name} />)}
         </datalist>
-        <label class="field">
-          Partition
-          <input name="partition" type="number" min={0} placeholder="Default" />
-        </label>
+        <Field label="Partition" name="partition" width="short" placeholder="Default" />
       </div>
       {problem !== undefined && <ProblemNote problem={problem} />}
       <div class="fields">
-        <button class="primary" disabled={isRunning}>
+        <button class="primary" disabled={isRunning || form.value === undefined}>
           Resend
         </button>
-        <button type="button" onClick={close}>
+        <button type="button" onClick={close} disabled={isRunning}>
           Close
         </button>
         <span role="status">
-          {outcome !== undefined && (
+          {outcome !== undefined && problem === undefined && (
             <State tone="good">
               Produced as{' '}
               <a href={linkToRecord(outcome)} onClick={close}>
@@ -85,7 +71,7 @@ function ResendForm({ source, close }: Pick<Resend, 'source'> & { close: () => v
           )}
         </span>
       </div>
-    </form>
+    </Form>
   );
 }
 

@@ -1,7 +1,7 @@
 /** Shows the progress of a record search, and everything that makes its result incomplete. */
+import { countOf, countText } from '@tidelog/base/format';
 import type { JSX } from 'preact';
 import type { RecordPage } from '../../api/records.ts';
-import { countOf, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import type { RecordSearch } from '../data/use-record-search.ts';
 

@@ -1,43 +1,35 @@
 /** The form for producing records. It stays open and shows the partition and offset of the last record. */
+import { countOf } from '@tidelog/base/format';
 import type { TopicView } from '@tidelog/operations/views';
-import type { JSX, TargetedKeyboardEvent } from 'preact';
+import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { NewRecord, WrittenRecord } from '../../api/records.ts';
 import type { ExampleRecord, SubjectPage } from '../../api/schemas.ts';
+import { parseHeaders, type TypedHeader } from '../../core/typed-headers.ts';
+import { Field, Form, useForm, type Fields } from '../components/field.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { fetchJson, pathOf } from '../data/api-client.ts';
-import { textOfField } from '../data/text-of-field.ts';
+import { integer } from '../data/parsers.ts';
 import { useAction } from '../data/use-action.ts';
+import { useChange } from '../data/use-change.ts';
 import { useResource } from '../data/use-resource.ts';
 
 export function WriteRecord({ topic, onWritten }: { topic: TopicView; onWritten: () => void }): JSX.Element {
   const value = useRef<HTMLTextAreaElement>(null);
   const [isTombstone, setTombstone] = useState(false);
-  const write = useAction(
-    (record: NewRecord) =>
-      fetchJson<WrittenRecord>(pathOf('topics', topic.name, 'records'), { method: 'POST', body: record }),
-    () => {
-      value.current?.select();
-      onWritten();
-    },
-  );
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    write.run(recordIn(event.currentTarget as HTMLFormElement, { isTombstone }));
-  };
+  const write = useChange<WrittenRecord>(() => {
+    value.current?.select();
+    onWritten();
+  });
+  const form = useForm((field) => recordIn(field, { isTombstone }));
+  const submit = (body: NewRecord): void =>
+    write.run({ path: pathOf('topics', topic.name, 'records'), method: 'POST', body });
   const { outcome, problem } = write;
   return (
-    <form class="panel" onSubmit={submit} onKeyDown={submitByKey}>
+    <Form state={form} class="panel" onSubmit={submit}>
       <div class="fields">
-        <label class="field grow">
-          Key
-          <input name="key" class="mono" placeholder="null" autocomplete="off" spellcheck={false} />
-        </label>
-        <label class="field grow">
-          Headers
-          <input name="headers" class="mono" placeholder="name=value, name=value" autocomplete="off" />
-        </label>
+        <Field label="Key" name="key" width="grow" placeholder="null" />
         <MessageType label="Key message" name="keyMessage" />
         <MessageType label="Value message" name="valueMessage" />
         <label class="field">
@@ -54,9 +46,10 @@ export function WriteRecord({ topic, onWritten }: { topic: TopicView; onWritten:
         Value
         <textarea ref={value} name="value" class="mono" rows={6} disabled={isTombstone} spellcheck={false} autofocus />
       </label>
+      <Field label="Headers, one per line" name="headers" rows={2} placeholder="accept=text/html, application/json" />
       <FromSchema topic={topic.name} />
       <div class="fields">
-        <button class="primary" disabled={write.isRunning}>
+        <button class="primary" disabled={write.isRunning || form.value === undefined}>
           Produce
         </button>
         <span class="quiet wide">or Ctrl+Enter</span>
@@ -77,7 +70,7 @@ export function WriteRecord({ topic, onWritten }: { topic: TopicView; onWritten:
         </span>
       </div>
       {problem !== undefined && <ProblemNote problem={problem} />}
-    </form>
+    </Form>
   );
 }
 
@@ -90,6 +83,7 @@ function FromSchema({ topic }: { topic: string }): JSX.Element | null {
     const set = (name: string, text: string): void => {
       const field = form?.elements.namedItem(name) as HTMLInputElement;
       field.value = text;
+      field.dispatchEvent(new Event('input', { bubbles: true }));
     };
     for (const part of parts) {
       const { json, message = '' } = await fetchJson<ExampleRecord>(pathOf('subjects', `${topic}-${part}`, 'example'));
@@ -120,31 +114,17 @@ function MessageType({ label, name }: { label: string; name: keyof NewRecord }) 
   );
 }
 
-function recordIn(form: HTMLFormElement, { isTombstone }: { isTombstone: boolean }): NewRecord {
-  const key = textOfField(form, 'key');
-  const partition = textOfField(form, 'partition');
+function recordIn(field: Fields, { isTombstone }: { isTombstone: boolean }): NewRecord {
   return {
-    key: key === '' ? null : key,
-    value: isTombstone ? null : textOfField(form, 'value'),
-    keyMessage: textOfField(form, 'keyMessage'),
-    valueMessage: textOfField(form, 'valueMessage'),
-    ignoreSchemas: new FormData(form).has('ignoreSchemas'),
-    headers: headersIn(textOfField(form, 'headers')),
-    ...(partition !== '' && { partition: Number(partition) }),
+    key: field('key') || null,
+    value: isTombstone ? null : field('value'),
+    keyMessage: field('keyMessage'),
+    valueMessage: field('valueMessage'),
+    ignoreSchemas: field('ignoreSchemas') !== '',
+    headerList: field.parse('headers', { parse: parseHeaders, format: headersText }),
+    partition: field.parse('partition', integer()),
   };
 }
 
-/** Submits the form on Ctrl+Enter or Cmd+Enter. Enter alone inserts a line break in the value. */
-function submitByKey({ key, ctrlKey, metaKey, currentTarget }: TargetedKeyboardEvent<HTMLFormElement>): void {
-  if (key === 'Enter' && (ctrlKey || metaKey)) currentTarget.requestSubmit();
-}
-
-function headersIn(text: string): Record<string, string> {
-  const pairs = text.split(',').filter((pair) => pair.trim() !== '');
-  return Object.fromEntries(
-    pairs.map((pair) => {
-      const [name = '', ...value] = pair.split('=');
-      return [name.trim(), value.join('=').trim()];
-    }),
-  );
-}
+const headersText = (headers: readonly TypedHeader[]): string =>
+  `${countOf(headers.length, 'header')}: ${headers.map(({ name }) => name).join(', ')}`;

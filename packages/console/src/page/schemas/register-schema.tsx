@@ -9,7 +9,9 @@ import { Command } from '../components/command.tsx';
 import { ProblemNote } from '../components/problem-note.tsx';
 import { State } from '../components/state.tsx';
 import { fetchJson, pathOf, ProblemError } from '../data/api-client.ts';
+import { errorOf, exactName } from '../data/parsers.ts';
 import { useAction } from '../data/use-action.ts';
+import { useChange } from '../data/use-change.ts';
 
 const formats = {
   AVRO: { title: 'Avro', file: 'schema.avsc' },
@@ -32,16 +34,20 @@ interface RegisterSchemaProps {
 
 function RegisterSchema({ subject, base, onDone }: RegisterSchemaProps): JSX.Element {
   const [draft, setDraft] = useState(() => draftOf(subject, base));
-  const post = <T,>(action: string, one: Draft): Promise<T> =>
-    fetchJson<T>(pathOf('subjects', one.subject, action), { method: 'POST', body: schemaOf(one) });
-  const check = useAction(async (one: Draft) => await post<Compatibility>('compatibility', one));
-  const register = useAction(
-    async (one: Draft) => await post<RegisteredVersion>('versions', one),
-    ({ version }) => {
-      onDone();
-      goTo(['schemas', draft.subject], { version: String(version) });
-    },
+  // The new version applies to the latest one that the form started with.
+  const [expected] = useState(base === undefined ? { exists: false } : { latestVersion: base.versions.at(-1) });
+  const check = useAction(
+    async (one: Draft) =>
+      await fetchJson<Compatibility>(pathOf('subjects', one.subject, 'compatibility'), {
+        method: 'POST',
+        body: schemaOf(one),
+      }),
   );
+  const register = useChange(({ version }: RegisteredVersion) => {
+    onDone();
+    goTo(['schemas', draft.subject], { version: String(version) });
+  });
+  const subjectError = errorOf(exactName, draft.subject);
   const change = (part: Partial<Draft>): void => {
     setDraft({ ...draft, ...part });
     check.reset();
@@ -49,7 +55,7 @@ function RegisterSchema({ subject, base, onDone }: RegisterSchemaProps): JSX.Ele
   };
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
-    check.run(draft);
+    if (subjectError === undefined) check.run(draft);
   };
   const isCompatible = check.outcome?.isCompatible === true;
   const problem = check.problem ?? register.problem;
@@ -57,16 +63,23 @@ function RegisterSchema({ subject, base, onDone }: RegisterSchemaProps): JSX.Ele
   const options = wordsOf(draft.references).map((reference) => ` --reference ${shellWord(reference)}`);
   return (
     <form class="panel" onSubmit={submit}>
-      <DraftFields draft={draft} isNew={base === undefined} onChange={change} />
+      <DraftFields draft={draft} isNew={base === undefined} onChange={change} subjectError={subjectError} />
       <div class="fields">
-        <button class={isCompatible ? '' : 'primary'} disabled={check.isRunning}>
+        <button class={isCompatible ? '' : 'primary'} disabled={check.isRunning || subjectError !== undefined}>
           Check compatibility
         </button>
         <button
           type="button"
           class="primary"
           disabled={!isCompatible || register.isRunning}
-          onClick={() => register.run(draft)}
+          onClick={() =>
+            register.run({
+              path: pathOf('subjects', draft.subject, 'versions'),
+              method: 'POST',
+              body: schemaOf(draft),
+              expected,
+            })
+          }
         >
           Register
         </button>
@@ -92,9 +105,11 @@ function DraftFields({
   draft,
   isNew,
   onChange,
+  subjectError,
 }: {
   draft: Draft;
   isNew: boolean;
+  subjectError: string | undefined;
   onChange: (part: Partial<Draft>) => void;
 }) {
   const bind = (name: keyof Draft) => ({
@@ -106,10 +121,19 @@ function DraftFields({
     <>
       <div class="fields">
         {isNew && (
-          <label class="field grow">
-            Subject
-            <input {...text} {...bind('subject')} placeholder="orders-value" required />
-          </label>
+          <div class="noted grow">
+            <label class="field">
+              Subject
+              <input
+                {...text}
+                {...bind('subject')}
+                placeholder="orders-value"
+                aria-invalid={subjectError !== undefined}
+                required
+              />
+            </label>
+            {subjectError !== undefined && <small class="invalid">{subjectError}.</small>}
+          </div>
         )}
         <label class="field">
           Format

@@ -1,8 +1,8 @@
 /** The schemas page and the schemas tab of a topic, which list subjects. */
+import { countText } from '@tidelog/base/format';
 import { shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import type { SubjectPage } from '../../api/schemas.ts';
-import { countText } from '../../core/format.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
@@ -32,7 +32,6 @@ export function Schemas({ route }: { route: Route }): JSX.Element {
       <header class="bar">
         <h1>{id === null ? 'Schemas' : `Subjects with schema ID ${id}`}</h1>
         <DebouncedInput
-          type="search"
           label="Search subjects"
           value={search}
           onChange={(text) => replaceQuery(route, { search: text })}

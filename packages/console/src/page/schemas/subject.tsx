@@ -18,7 +18,7 @@ const diffOptions = { context: 8, maxEditLength: 1000, timeout: 2000 };
 
 function useVersion(subject: string, version: string | null): Resource<SubjectView> {
   const query = version === null ? '' : `?version=${encodeURIComponent(version)}`;
-  return useResource(pathOf('subjects', subject) + query, { everyMs: false, keepsOld: true });
+  return useResource(pathOf('subjects', subject) + query, { everyMs: 15_000, keepsOld: true });
 }
 
 export function Subject({ route, name }: { route: Route; name: string }): JSX.Element {

@@ -1,14 +1,17 @@
 /** The ACLs tab. A row combines the operations that a principal is allowed or denied on one resource. */
+import { countOf } from '@tidelog/base/format';
+import { parseName } from '@tidelog/base/typed-input';
+import { parseHost, parsePrincipal } from '@tidelog/operations/acl-input';
 import type { JSX } from 'preact';
 import type { AclPage, AclView } from '../../api/security.ts';
-import { countOf } from '../../core/format.ts';
 import { aclCommand } from '../../core/security-commands.ts';
 import { aclResourceTypes, operationsByResource } from '../../core/security-names.ts';
-import { replaceQuery, type Route } from '../app/route.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { linkTo, replaceQuery, type Route } from '../app/route.ts';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
 import { DebouncedInput } from '../components/debounced-input.tsx';
 import { Empty } from '../components/empty.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { State } from '../components/state.tsx';
 import { useResource } from '../data/use-resource.ts';
@@ -19,23 +22,31 @@ export const disabledText =
 
 export function Acls({ route }: { route: Route }): JSX.Element {
   const text = route.query.get('text') ?? '';
-  const page = useResource<AclPage>(`/acls?${new URLSearchParams({ text })}`, { everyMs: 2000, keepsOld: true });
+  const principal = route.query.get('principal');
+  const query = new URLSearchParams({ text, ...(principal !== null && { principal }) });
+  const page = useResource<AclPage>(`/acls?${query}`, { everyMs: 2000, keepsOld: true });
   return (
     <>
       {page.data?.isEnabled === true && (
         <div class="tools">
           <DebouncedInput
-            type="search"
             label="Filter by principal or resource"
             value={text}
             onChange={(value) => replaceQuery(route, { text: value })}
           />
+          {principal !== null && (
+            <p class="prose">
+              Only the ACLs that apply to <span class="mono">{principal}</span>.{' '}
+              <a href={linkTo(['security'])}>Show all</a>
+            </p>
+          )}
         </div>
       )}
       <Loaded resource={page}>
         {({ isEnabled, acls, omitted }) => {
           if (!isEnabled) return <Empty title={disabledText} />;
-          if (acls.length === 0) return <Empty title={text === '' ? 'No ACLs yet.' : 'No ACLs match.'} />;
+          if (acls.length === 0)
+            return <Empty title={text === '' && principal === null ? 'No ACLs yet.' : 'No ACLs match.'} />;
           return (
             <>
               <AclTable acls={acls} />
@@ -119,18 +130,25 @@ const resourceTypeIn = (field: Fields) => (field('resourceType') || 'TOPIC') as 
 
 function creationOf(field: Fields): Change | undefined {
   const resourceType = resourceTypeIn(field);
-  const name = field('principal').trim();
+  const parseResourceName = (text: string): string => {
+    const isWildcard = text === '*' && field('patternType') !== 'PREFIXED';
+    if (resourceType === 'TOPIC' && !isWildcard && !/^[\w.-]+$/.test(text)) {
+      throw new Error('This matches no topic. Expected a name, a prefix without *, or the literal * for all');
+    }
+    return resourceType === 'USER' && !isWildcard ? parsePrincipal(text) : parseName(text);
+  };
   const common = {
-    principal: name.includes(':') ? name : `User:${name}`,
+    principal: field.parse('principal', { parse: parsePrincipal }) ?? '',
     permission: field('permission') as AclView['permission'],
     resourceType,
     patternType: (field('patternType') || 'LITERAL') as AclView['patternType'],
-    resourceName: resourceType === 'CLUSTER' ? 'kafka-cluster' : field('resourceName').trim(),
-    host: field('host').trim() || '*',
+    resourceName:
+      resourceType === 'CLUSTER' ? 'kafka-cluster' : (field.parse('resourceName', { parse: parseResourceName }) ?? ''),
+    host: field.parse('host', { parse: parseHost }) ?? '*',
   };
   const operations: readonly AclView['operation'][] = operationsByResource[resourceType];
   const acls = operations.filter((one) => field(one) !== '').map((operation) => ({ ...common, operation }));
-  if (name === '' || common.resourceName === '' || acls.length === 0) return undefined;
+  if (common.principal === '' || common.resourceName === '' || acls.length === 0) return undefined;
   return { path: '/acls', method: 'POST', body: { acls }, command: aclCommand('create', acls) };
 }
 
@@ -140,10 +158,7 @@ export function NewAcl(): JSX.Element {
       {(field: Fields) => (
         <>
           <div class="fields">
-            <label class="field grow">
-              Principal
-              <input name="principal" class="mono" placeholder="User:alice" autocomplete="off" spellcheck={false} />
-            </label>
+            <Field label="Principal" name="principal" width="grow" placeholder="User:alice" />
             <Choice label="Permission" name="permission" values={['ALLOW', 'DENY']} />
           </div>
           <div class="fields">
@@ -151,10 +166,7 @@ export function NewAcl(): JSX.Element {
             {resourceTypeIn(field) !== 'CLUSTER' && (
               <>
                 <Choice label="Pattern" name="patternType" values={['LITERAL', 'PREFIXED']} />
-                <label class="field grow">
-                  Resource name
-                  <input name="resourceName" class="mono" placeholder="A name, or * for all" autocomplete="off" />
-                </label>
+                <Field label="Resource name" name="resourceName" width="grow" placeholder="A name, or * for all" />
               </>
             )}
           </div>
@@ -166,10 +178,7 @@ export function NewAcl(): JSX.Element {
               </label>
             ))}
           </fieldset>
-          <label class="field">
-            Client IP address
-            <input name="host" class="mono" placeholder="Any" autocomplete="off" />
-          </label>
+          <Field label="Client IP address" name="host" placeholder="Any" />
         </>
       )}
     </ActionDialog>

@@ -1,27 +1,32 @@
 /** The quotas tab, which manages the client quotas of users, client IDs and IP addresses. */
+import { countText } from '@tidelog/base/format';
+import { parseNumber } from '@tidelog/base/typed-input';
 import type { JSX } from 'preact';
 import type { QuotaView } from '../../api/security.ts';
-import { bytesText, countText } from '../../core/format.ts';
 import { entityOptions, quotaCommand } from '../../core/security-commands.ts';
 import type { Route } from '../app/route.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { FilteredList } from '../components/filtered-list.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { byteRate, exactName } from '../data/parsers.ts';
 import { useResource } from '../data/use-resource.ts';
 
 type Entity = QuotaView['entity'];
 
-const byteRate = (value: number): string => `${bytesText(value)}/s`;
-const rate = (value: number): string => `${countText(value)}/s`;
+const number = (unit: string) => ({
+  parse: (text: string): number => parseNumber(text.trim().replace(new RegExp(`${unit}$`), '')),
+  format: (value: number): string => `${countText(value)}${unit}`,
+});
 
 const kinds = [
-  { key: 'producer_byte_rate', title: 'Produce', unit: 'bytes/s', format: byteRate },
-  { key: 'consumer_byte_rate', title: 'Fetch', unit: 'bytes/s', format: byteRate },
-  { key: 'request_percentage', title: 'Request time', unit: '%', format: (value: number) => `${value}%` },
-  { key: 'controller_mutation_rate', title: 'Mutations', unit: 'partitions/s', format: rate },
-  { key: 'connection_creation_rate', title: 'New connections', unit: 'per second', format: rate },
+  { key: 'producer_byte_rate', title: 'Produce', unit: 'such as 10 MB/s', ...byteRate },
+  { key: 'consumer_byte_rate', title: 'Fetch', unit: 'such as 10 MB/s', ...byteRate },
+  { key: 'request_percentage', title: 'Request time', unit: '%', ...number('%') },
+  { key: 'controller_mutation_rate', title: 'Mutations', unit: 'partitions/s', ...number('/s') },
+  { key: 'connection_creation_rate', title: 'New connections', unit: 'per second', ...number('/s') },
 ] as const;
 
 const partTitles = { user: 'user', clientId: 'client ID', ip: 'IP address' } as const;
@@ -107,6 +112,7 @@ function QuotaRow({ quota }: { quota: QuotaView }): JSX.Element {
             path: '/quotas',
             method: 'PATCH',
             body,
+            expected: { quotas },
             command: `tidelog security quotas delete ${entityOptions(entity)}`,
           })}
         >
@@ -121,16 +127,19 @@ function QuotaRow({ quota }: { quota: QuotaView }): JSX.Element {
 export function EditQuota({ of }: { of?: QuotaView }): JSX.Element {
   const partsIn = (field: Fields) => parts.filter((part) => (field('type') || 'user').split('+').includes(part));
   const entityIn = (field: Fields): Entity =>
-    of?.entity ?? Object.fromEntries(partsIn(field).map((part) => [part, field(part).trim() || null]));
+    of?.entity ?? Object.fromEntries(partsIn(field).map((part) => [part, field.parse(part, exactName) ?? null]));
   // Only an IP address can have a connection quota, and it can have no other quota.
   const kindsIn = (field: Fields) =>
     kinds.filter(({ key }) => (key === 'connection_creation_rate') === 'ip' in entityIn(field));
   const change = (field: Fields): Change | undefined => {
     const changed = kindsIn(field)
-      .map(({ key }) => [key, field(key) === '' ? null : Number(field(key))] as const)
+      .map((kind) => [kind.key, field.parse(kind.key, kind) ?? null] as const)
       .filter(([key, value]) => value !== (of?.quotas[key] ?? null));
     const body = { entity: entityIn(field), quotas: Object.fromEntries(changed) };
-    return changed.length === 0 ? undefined : { path: '/quotas', method: 'PATCH', body, command: quotaCommand(body) };
+    const expected = of === undefined ? { exists: false } : { quotas: of.quotas };
+    return changed.length === 0
+      ? undefined
+      : { path: '/quotas', method: 'PATCH', body, expected, command: quotaCommand(body) };
   };
   const button =
     of === undefined
@@ -152,24 +161,26 @@ export function EditQuota({ of }: { of?: QuotaView }): JSX.Element {
             </label>
           )}
           {(of === undefined ? partsIn(field) : []).map((part) => (
-            <label key={part} class="field whole">
-              {partTitles[part].replace(/^./, (letter) => letter.toUpperCase())}
-              <input name={part} class="mono" placeholder="Empty for the default quota" autocomplete="off" />
-            </label>
+            <Field
+              key={part}
+              label={partTitles[part].replace(/^./, (letter) => letter.toUpperCase())}
+              name={part}
+              width="whole"
+              placeholder="Empty for the default quota"
+            />
           ))}
-          {kindsIn(field).map(({ key, title, unit }) => (
-            <label key={key} class="field">
-              {title} ({unit})
-              <input
+          {kindsIn(field).map(({ key, title, unit, format }) => {
+            const value = of?.quotas[key];
+            return (
+              <Field
+                key={key}
+                label={`${title} (${unit})`}
                 name={key}
-                type="number"
-                min={0}
-                step="any"
                 placeholder="Not set"
-                defaultValue={of?.quotas[key]?.toString()}
+                defaultValue={typeof value === 'number' ? format(value) : undefined}
               />
-            </label>
-          ))}
+            );
+          })}
         </div>
       )}
     </ActionDialog>

@@ -1,7 +1,7 @@
 /** The access tab of a topic: what each principal may do, and the ACLs that decide it. */
+import { countOf } from '@tidelog/base/format';
 import type { JSX } from 'preact';
 import type { TopicAccessView } from '../../api/security.ts';
-import { countOf } from '../../core/format.ts';
 import type { Route } from '../app/route.ts';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';

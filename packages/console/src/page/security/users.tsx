@@ -1,19 +1,22 @@
 /** The users tab, which manages SCRAM credentials. */
+import { countOf } from '@tidelog/base/format';
 import { shellArgument, shellWord } from '@tidelog/base/shell-word';
 import type { JSX } from 'preact';
 import type { UserView } from '../../api/security.ts';
-import { countOf } from '../../core/format.ts';
 import { scramMechanisms } from '../../core/security-names.ts';
 import { linkTo, type Route } from '../app/route.ts';
-import { ActionDialog, type Change, type Fields } from '../components/action-dialog.tsx';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { FilteredList } from '../components/filtered-list.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { pathOf } from '../data/api-client.ts';
+import { exactName } from '../data/parsers.ts';
 import { useResource } from '../data/use-resource.ts';
 
-const others = 'Users who authenticate with PLAIN, OAuth or a certificate are not listed here.';
+const others = 'Users who authenticate with OAuth or a certificate are not listed here.';
+const shownConfiguredUsers = 50;
 
 export function Users({ route }: { route: Route }): JSX.Element {
   const users = useResource<UserView[]>('/users', { everyMs: 2000 });
@@ -22,7 +25,7 @@ export function Users({ route }: { route: Route }): JSX.Element {
       <Loaded resource={users}>
         {(all) =>
           all.length === 0 ? (
-            <Empty title={`No SCRAM users yet. ${others}`} />
+            <Empty title={`No SCRAM users are stored in the cluster. ${others}`} />
           ) : (
             <FilteredList route={route} label="Filter users" items={all} textOf={({ user }) => user}>
               {(shown) => <UserTable users={shown} />}
@@ -30,8 +33,22 @@ export function Users({ route }: { route: Route }): JSX.Element {
           )
         }
       </Loaded>
+      <ConfiguredUsers />
       <CommandFooter text="tidelog security users list" />
     </>
+  );
+}
+
+function ConfiguredUsers(): JSX.Element | null {
+  const { data: names } = useResource<string[]>('/configured-users', { everyMs: false });
+  if (names === undefined) return <p class="quiet after">Neither are those in a users file or a JAAS configuration.</p>;
+  if (names.length === 0) return null;
+  return (
+    <p class="after">
+      The broker's users file or JAAS configuration defines {countOf(names.length, 'user')}:{' '}
+      <span class="mono">{names.slice(0, shownConfiguredUsers).join(', ')}</span>
+      {names.length > shownConfiguredUsers && ' and more'}. Change them there.
+    </p>
   );
 }
 
@@ -63,7 +80,7 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
                 </ul>
               </td>
               <td data-label="Permissions">
-                <a href={linkTo(['security'], { text: `User:${user}` })}>Show ACLs</a>
+                <a href={linkTo(['security'], { principal: `User:${user}` })}>Show ACLs</a>
               </td>
               <td class="row-actions">
                 <SetPassword of={{ user, credentials }} />
@@ -75,6 +92,7 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
                   change={() => ({
                     path: pathOf('users', user),
                     method: 'DELETE',
+                    expected: { credentials },
                     command: `tidelog security users delete ${shellArgument(user, '--')}`,
                   })}
                 >
@@ -93,12 +111,13 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
 /** Changes the password of a user, or creates a user if `of` is omitted. */
 export function SetPassword({ of }: { of?: UserView }): JSX.Element {
   const change = (field: Fields): Change | undefined => {
-    const user = of?.user ?? field('user').trim();
+    const user = of?.user ?? field.parse('user', exactName) ?? '';
     const password = field('password');
     const mechanism = field('mechanism');
     if (user === '' || password === '') return undefined;
     const command = `tidelog security users set ${shellWord(user)} --mechanism ${mechanism}`;
-    return { path: pathOf('users', user), method: 'POST', body: { password, mechanism }, command };
+    const expected = of === undefined ? { exists: false } : { credentials: of.credentials };
+    return { path: pathOf('users', user), method: 'POST', body: { password, mechanism }, expected, command };
   };
   const button =
     of === undefined
@@ -107,12 +126,7 @@ export function SetPassword({ of }: { of?: UserView }): JSX.Element {
   const mechanisms = new Set([...(of?.credentials ?? []).map(({ mechanism }) => mechanism), ...scramMechanisms]);
   return (
     <ActionDialog {...button} submitLabel="Save" change={change}>
-      {of === undefined && (
-        <label class="field">
-          User name
-          <input name="user" class="mono" autocomplete="off" spellcheck={false} />
-        </label>
-      )}
+      {of === undefined && <Field label="User name" name="user" />}
       <div class="fields">
         <label class="field grow">
           Password
@@ -127,7 +141,9 @@ export function SetPassword({ of }: { of?: UserView }): JSX.Element {
           </select>
         </label>
       </div>
-      <p class="quiet">This replaces any password that the user has for this mechanism, but not for the other one.</p>
+      {of !== undefined && (
+        <p class="quiet">This replaces the user's password for this mechanism, but not for the other one.</p>
+      )}
     </ActionDialog>
   );
 }

@@ -1,30 +1,23 @@
 /** The partitions tab of a topic: replicas, offsets and the form for adding partitions. */
+import { bytesText, countText } from '@tidelog/base/format';
 import type { PartitionView, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
-import { bytesText, countText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
-import { Command, CommandFooter } from '../components/command.tsx';
-import { ProblemNote } from '../components/problem-note.tsx';
+import { ActionDialog, type Change } from '../components/action-dialog.tsx';
+import { CommandFooter } from '../components/command.tsx';
+import { Field, type Fields } from '../components/field.tsx';
 import { State } from '../components/state.tsx';
-import { fetchJson, pathOf } from '../data/api-client.ts';
-import { useAction } from '../data/use-action.ts';
+import { pathOf } from '../data/api-client.ts';
+import { integer } from '../data/parsers.ts';
 import { useIsOutdated } from '../health/use-findings.ts';
 
 export function Partitions({ topic }: { topic: TopicView }): JSX.Element {
-  const [isAdding, setAdding] = useState(false);
   const isTiered = topic.partitionList.some(({ remoteBytes }) => remoteBytes !== undefined);
   return (
     <>
-      {isAdding ? (
-        <AddPartitions topic={topic} onDone={() => setAdding(false)} />
-      ) : (
-        <div class="tools">
-          <button type="button" onClick={() => setAdding(true)}>
-            Add partitions
-          </button>
-        </div>
-      )}
+      <div class="tools">
+        <AddPartitions topic={topic} />
+      </div>
       <table>
         <thead>
           <tr>
@@ -97,43 +90,26 @@ function stateOf(isOutdated: boolean, leaderId: number, missing: readonly number
   );
 }
 
-function AddPartitions({ topic, onDone }: { topic: TopicView; onDone: () => void }): JSX.Element {
-  const { name, partitions } = topic;
-  const [text, setText] = useState(String(partitions + 1));
-  const add = useAction(
-    (count: number) => fetchJson(pathOf('topics', name, 'partitions'), { method: 'POST', body: { count } }),
-    onDone,
-  );
-  const submit = (event: SubmitEvent): void => {
-    event.preventDefault();
-    add.run(Number(text));
+function AddPartitions({ topic: { name, partitions } }: { topic: TopicView }): JSX.Element {
+  const change = (field: Fields): Change | undefined => {
+    const count = field.parse('count', integer({ min: partitions + 1 }));
+    if (count === undefined) return undefined;
+    const command = `tidelog topics alter ${name} --partitions ${count}`;
+    return {
+      path: pathOf('topics', name, 'partitions'),
+      method: 'POST',
+      body: { count },
+      expected: { partitions },
+      command,
+    };
   };
   return (
-    <form class="panel" onSubmit={submit}>
+    <ActionDialog kind="plain" label="Add partitions" submitLabel="Add" change={change}>
       <p>
         Adding partitions changes which partition a key maps to, so the order of a key's records is not preserved across
         the change. The partition count cannot be reduced.
       </p>
-      <div class="fields">
-        <label class="field">
-          Total partitions
-          <input
-            type="number"
-            min={partitions + 1}
-            value={text}
-            onInput={({ currentTarget }) => setText(currentTarget.value)}
-            autofocus
-          />
-        </label>
-        <button class="primary" disabled={add.isRunning}>
-          Add
-        </button>
-        <button type="button" onClick={onDone}>
-          Cancel
-        </button>
-      </div>
-      {add.problem !== undefined && <ProblemNote problem={add.problem} />}
-      <Command text={`tidelog topics alter ${name} --partitions ${text}`} />
-    </form>
+      <Field label="Total partitions" name="count" defaultValue={partitions + 1} />
+    </ActionDialog>
   );
 }

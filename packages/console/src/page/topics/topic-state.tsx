@@ -1,6 +1,6 @@
+import { countText } from '@tidelog/base/format';
 import type { TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { countText } from '../../core/format.ts';
 import { State } from '../components/state.tsx';
 import { useIsOutdated } from '../health/use-findings.ts';
 

@@ -3,11 +3,11 @@
  * the height of the rows above and below.
  */
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
+import { bytesText, countText, durationText, rateText } from '@tidelog/base/format';
 import type { TopicSummary } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useRef } from 'preact/hooks';
-import { bytesText, countText, durationText, rateText } from '../../core/format.ts';
 import { linkTo, replaceQuery, type Route } from '../app/route.ts';
 import { useIsOutdated } from '../health/use-findings.ts';
 import { TopicState } from './topic-state.tsx';

@@ -1,19 +1,22 @@
 /** The page of one topic, with tabs for its records, partitions, consumer groups, schemas, access and configuration. */
+import { bytesText, countOf, countText, firstOf } from '@tidelog/base/format';
 import { shellArgument } from '@tidelog/base/shell-word';
 import type { ConfigView, GroupSummary, TopicView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
 import { compactedTopicText, isOnlyCompacted } from '../../core/cleanup-policy.ts';
-import { bytesText, countOf } from '../../core/format.ts';
 import { settingText } from '../../core/setting-text.ts';
 import { lazyView } from '../app/lazy-view.tsx';
 import { goTo, linkTo, type Route } from '../app/route.ts';
-import { ConfirmByName } from '../components/confirm-by-name.tsx';
+import { Obstacle, type Change } from '../components/action-dialog.tsx';
+import { ConfirmByName, ConfirmByNameForm } from '../components/confirm-by-name.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
+import { ModalButton } from '../components/modal-button.tsx';
+import { ProblemNote } from '../components/problem-note.tsx';
 import { SettingsTable } from '../components/settings-table.tsx';
 import { Tabs } from '../components/tabs.tsx';
-import { fetchJson, pathOf } from '../data/api-client.ts';
-import { useAction } from '../data/use-action.ts';
+import { pathOf } from '../data/api-client.ts';
+import { ChangeScope } from '../data/change-scope.ts';
 import { useResource } from '../data/use-resource.ts';
 import { GroupTable } from '../groups/group-table.tsx';
 import { Records } from '../records/records.tsx';
@@ -35,7 +38,7 @@ export function Topic({ route, name }: { route: Route; name: string }): JSX.Elem
   const tab = route.parts[2] ?? 'records';
   const topic = useResource<TopicView>(pathOf('topics', name));
   return (
-    <>
+    <ChangeScope.Provider value={{ path: pathOf('topics', name), topicId: topic.data?.topicId }}>
       <header class="bar">
         <h1>
           <a href={linkTo(['topics'])}>Topics</a> <span class="mono">{name}</span>
@@ -53,13 +56,13 @@ export function Topic({ route, name }: { route: Route; name: string }): JSX.Elem
           return <Records topic={data} route={route} />;
         }}
       </Loaded>
-    </>
+    </ChangeScope.Provider>
   );
 }
 
 function Facts({ topic }: { topic: TopicView }): JSX.Element {
   const { name, partitions, partitionList, replicationFactor, bytes } = topic;
-  const { data: configs } = useResource<ConfigView[]>(pathOf('topics', name, 'configs'), { everyMs: false });
+  const { data: configs } = useResource<ConfigView[]>(pathOf('topics', name, 'configs'), { everyMs: 15_000 });
   const valueOf = (key: string): string => configs?.find((config) => config.name === key)?.value ?? '';
   const isCompacted = valueOf('cleanup.policy').includes('compact');
   const retention =
@@ -90,10 +93,7 @@ function Facts({ topic }: { topic: TopicView }): JSX.Element {
 }
 
 function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }): JSX.Element {
-  const remove = useAction(
-    () => fetchJson(pathOf('topics', name), { method: 'DELETE' }),
-    () => goTo(['topics']),
-  );
+  const command = `tidelog topics delete ${shellArgument(name, '--topic')}`;
   return (
     <>
       <SettingsTable path={pathOf('topics', name, 'configs')} option={`--topic ${name}`} />
@@ -103,14 +103,17 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
         </p>
         {!isInternal && (
           <div class="fields">
-            <EmptyTopic name={name} />
+            <ModalButton class="danger" label="Empty topic" title={`Empty topic ${name}?`}>
+              {(close) => <EmptyTopic name={name} close={close} />}
+            </ModalButton>
             <ConfirmByName
               label="Delete topic"
               name={name}
-              command={`tidelog topics delete ${shellArgument(name, '--topic')}`}
-              action={remove}
+              change={{ path: pathOf('topics', name), method: 'DELETE', command }}
+              onDone={() => goTo(['topics'])}
             >
-              This permanently deletes the topic and all its records on all brokers.
+              <p>This permanently deletes the topic and all its records on all brokers.</p>
+              <AffectedGroups topic={name} />
             </ConfirmByName>
           </div>
         )}
@@ -119,26 +122,58 @@ function Settings({ topic: { name, topicId, isInternal } }: { topic: TopicView }
   );
 }
 
-function EmptyTopic({ name }: { name: string }): JSX.Element {
+const shownGroups = 5;
+
+function AffectedGroups({ topic }: { topic: string }): JSX.Element {
+  const { data = [] } = useResource<GroupSummary[]>('/groups');
+  const groups = data.filter(({ topics }) => topics.some(({ name }) => name === topic));
+  const names = groups
+
+    .map(({ groupId, state }) => (state === 'Empty' ? groupId : `${groupId} (active)`));
+  return (
+    <p class={groups.length > 0 ? 'note' : ''}>
+      Its consumers stop receiving records, and every group loses its offsets for the topic.
+      {groups.length > 0 && ` This affects ${countOf(groups.length, 'group')}: ${firstOf(names, shownGroups)}.`}
+    </p>
+  );
+}
+
+function EmptyTopic({ name, close }: { name: string; close: () => void }): JSX.Element {
   const { data: configs } = useResource<ConfigView[]>(pathOf('topics', name, 'configs'), { everyMs: false });
+  const topic = useResource<TopicView>(pathOf('topics', name), { isSnapshot: true });
   const valueOf = (key: string): string => configs?.find((config) => config.name === key)?.value ?? '';
   const queueText = `The topic of a job queue cannot be emptied. Run "tidelog queues purge ${name} --state waiting".`;
-  const explanation = valueOf('job.queue.enable') === 'true' ? queueText : compactedTopicText;
-  const empty = useAction(
-    () => fetchJson(pathOf('topics', name, 'records'), { method: 'DELETE' }),
-    () => goTo(['topics', name]),
-  );
+  if (isOnlyCompacted(valueOf('cleanup.policy'))) {
+    return <Obstacle text={valueOf('job.queue.enable') === 'true' ? queueText : compactedTopicText} close={close} />;
+  }
+  const partitions = topic.data?.partitionList ?? [];
+  const offline = partitions.find(({ endOffset }) => endOffset === undefined);
+  if (offline !== undefined)
+    return <Obstacle text={`Partition ${offline.partition} is unavailable. Retry later.`} close={close} />;
+  const before = partitions.map(({ endOffset = 0 }) => endOffset);
+  const count = partitions.reduce((sum, { startOffset = 0, endOffset = 0 }) => sum + endOffset - startOffset, 0);
+  const command = `tidelog topics delete-records ${name} --before end`;
+  const change: Change = {
+    path: pathOf('topics', name, 'records', 'delete'),
+    method: 'POST',
+    body: { before },
+    command,
+  };
   return (
-    <ConfirmByName
+    <ConfirmByNameForm
       label="Empty topic"
       name={name}
-      command={`tidelog topics delete-records ${name} --before end`}
-      action={empty}
-      obstacle={isOnlyCompacted(valueOf('cleanup.policy')) ? explanation : undefined}
+      change={topic.data && change}
+      onDone={() => goTo(['topics', name])}
+      close={close}
     >
-      This permanently deletes all records, including those that consumers have not read. The topic keeps its partitions
-      and configuration, and new records continue at the next offsets.
-    </ConfirmByName>
+      {topic.problem !== undefined && <ProblemNote problem={topic.problem} />}
+      <p>
+        This permanently deletes all records{topic.data && ` (up to ${countText(count)})`}, including those that
+        consumers have not read. Records that arrive from now on remain. The topic keeps its partitions and
+        configuration.
+      </p>
+    </ConfirmByNameForm>
   );
 }
 

@@ -1,12 +1,12 @@
 /** The topics page: a searchable list with the size, throughput and consumer lag of each topic. */
 import type { GroupSummary, TopicSummary, TrafficView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
 import { replaceQuery, type Route } from '../app/route.ts';
 import { Command } from '../components/command.tsx';
 import { Empty } from '../components/empty.tsx';
 import { Loaded } from '../components/loaded.tsx';
 import { Switch } from '../components/switch.tsx';
+import { hasToken } from '../data/api-client.ts';
 import { useResource } from '../data/use-resource.ts';
 import { NewTopicForm } from './new-topic-form.tsx';
 import { TopicTable, type TopicRow } from './topic-table.tsx';
@@ -19,7 +19,6 @@ export function Topics({ route }: { route: Route }): JSX.Element {
   const search = route.query.get('search') ?? '';
   // A search also finds internal topics.
   const showsInternal = route.query.has('internal') || search !== '';
-  const [isNew, setNew] = useState(false);
   return (
     <>
       <header class="bar">
@@ -32,17 +31,15 @@ export function Topics({ route }: { route: Route }): JSX.Element {
           onInput={({ currentTarget }) => replaceQuery(route, { search: currentTarget.value })}
           autofocus
         />
-        <button type="button" class={isNew ? '' : 'primary'} aria-expanded={isNew} onClick={() => setNew(!isNew)}>
-          {isNew ? 'Close' : 'New topic'}
-        </button>
+        <NewTopicForm />
       </header>
-      {isNew && <NewTopicForm />}
       <Loaded resource={topics}>
         {(data) => {
           const shown = data.filter(({ isInternal }) => showsInternal || !isInternal);
           const toggle = search === '' && data.some(({ isInternal }) => isInternal) && <InternalSwitch route={route} />;
           if (shown.length === 0) {
-            const title = 'No topics yet. Create one with the button above, or with this command:';
+            const none = hasToken() ? 'No topics yet, or none that you may describe.' : 'No topics yet.';
+            const title = `${none} Create one with the button above, or with this command:`;
             return (
               <>
                 <Empty title={title} command="tidelog topics create hello" />

@@ -1,8 +1,8 @@
 /** The transactions page. It shows which open transactions block the last stable offset, oldest first. */
+import { countOf, countText, durationText, exactDurationText } from '@tidelog/base/format';
 import { shellArgument } from '@tidelog/base/shell-word';
 import type { OpenTransaction, TransactionsView } from '@tidelog/operations/views';
 import type { JSX } from 'preact';
-import { countOf, countText, durationText } from '../../core/format.ts';
 import { linkTo } from '../app/route.ts';
 import { ActionDialog } from '../components/action-dialog.tsx';
 import { CommandFooter } from '../components/command.tsx';
@@ -126,7 +126,7 @@ function TransactionTable({ open }: { open: readonly OpenTransaction[] }): JSX.E
 }
 
 function timeoutText(timeoutMs: number | undefined, state: string): string {
-  if (timeoutMs !== undefined) return durationText(timeoutMs);
+  if (timeoutMs !== undefined) return exactDurationText(timeoutMs);
   return state === 'Hanging' ? 'never' : 'unknown';
 }
 
@@ -162,7 +162,11 @@ function Abort({ transaction }: { transaction: OpenTransaction }): JSX.Element |
     const path = pathOf('transactions', id, 'terminate');
     const command = `tidelog transactions force-terminate ${shellArgument(id, '--transactional-id')}`;
     return (
-      <ActionDialog {...button} title={`Abort transaction ${id}`} change={() => ({ path, method: 'POST', command })}>
+      <ActionDialog
+        {...button}
+        title={`Abort transaction ${id}`}
+        change={() => ({ path, method: 'POST', expected: { transaction: transaction.transaction }, command })}
+      >
         <p>
           Consumers with read_committed will never see the records of this transaction. Its producer is fenced and must
           be restarted.

@@ -1,5 +1,6 @@
 /** The texts that explain why a move waits. The log, the CLI, `doctor` and the console all show them. */
 import type { Millis } from '@tidelog/base';
+import { exactDurationText } from '@tidelog/base/format';
 import type { Blocked, FillingDisk } from '@tidelog/metadata/planner';
 import type { DescribeBalancer, MoveCause, Obstacle, ResponseOf } from '@tidelog/protocol';
 
@@ -61,7 +62,7 @@ export function severalOffline(offline: readonly number[]): Explanation {
 export function replacementDelay(offline: readonly number[], delayMs: Millis): Explanation {
   const message =
     `${subject(offline)} offline. Its replicas count as lost when no broker or controller has started or stopped for ` +
-    `${delayMs} ms (replace.lost.replicas.after.ms). If it will not return, drain it to start earlier.`;
+    `${exactDurationText(delayMs)} (replace.lost.replicas.after.ms). If it will not return, drain it to start earlier.`;
   return { obstacle: 'settling', message, command: drain(offline), needsOperator: false };
 }
 

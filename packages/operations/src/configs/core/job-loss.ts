@@ -1,10 +1,9 @@
 /** Words the warnings about the existing jobs that a queue's new retention can delete. It also runs in the browser. */
+import { countText } from '@tidelog/base/format';
 import { exactDurationText } from '@tidelog/base/units';
 import type { QueueStatus } from '../../views/queues.ts';
 
 type FinishedState = keyof QueueStatus['retention'];
-
-const countText = (count: number): string => count.toLocaleString('en-US');
 
 /**
  * Returns a sentence for each limit that can delete existing jobs. The warning about an age has no figure, because a

@@ -104,7 +104,10 @@ function logFindings(reports: readonly NodeReport[]): Finding[] {
     const found = logFinding(denials[index] ?? entry, numbered('node', ids));
     if (!isRejection(message)) return found;
     // A brief rejection is only a note, as when a deploy fences the previous instance or an operator mistypes a name.
-    const isBrief = all.every(({ repeatedMs = 0, count = 1 }) => repeatedMs < briefMs || count < repeatedRejections);
+    // The console has shown each of its rejections to the operator who caused it.
+    const isBrief =
+      fields['clientId'] === 'tidelog-console' ||
+      all.every(({ repeatedMs = 0, count = 1 }) => repeatedMs < briefMs || count < repeatedRejections);
     const effect = denials[index] === undefined ? '' : ` ${message} (clientId=${fields['clientId'] ?? ''}).`;
     return found.map((one): Finding => ({
       ...one,

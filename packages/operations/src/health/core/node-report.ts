@@ -12,6 +12,8 @@ export interface NodeReport {
   readonly nodeId: number;
   /** The value of `health.stall.ms`. */
   readonly stallMs: number;
+  /** The users that the node authenticates as. `isConfigured` is true if its configuration also defines the user. */
+  readonly nodeUsers?: readonly { readonly name: string; readonly isConfigured: boolean }[] | undefined;
   /** Absent on a node without the broker role. */
   readonly progress?: ProgressDelays | undefined;
   /** The value of `self.healing.timeout.ms`. */

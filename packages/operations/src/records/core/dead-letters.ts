@@ -61,7 +61,12 @@ export function countErrors(items: readonly { readonly error?: string }[]): { er
 }
 
 export const originalsRemainText =
-  'The originals remain in their topic, and no offsets are committed, so another replay would copy them again.';
+  'The originals remain in their topic, so another replay after this one has ended would copy them again.';
+
+export const atLeastOnceText =
+  'This replay is at least once: after a failure, some records can be copied twice, and its position is not stored. ' +
+  'To copy each record once, you need Write on the transactional IDs, and Read and Delete on the groups, with the ' +
+  'prefix tidelog-replay-.';
 
 /** Returns the warning for a replay into a topic with this `cleanup.policy`, which is undefined if it is unreadable. */
 export function compactionWarning(target: string, policy: string | null | undefined): string | undefined {

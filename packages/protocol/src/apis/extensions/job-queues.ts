@@ -203,12 +203,19 @@ export const ListSchedules = api('ListSchedules', {
   key: 1021,
   ...version0,
   // `after` is the ID of the previous page's last schedule.
-  request: { queue: string(), limit: int32({ default: 1 }), after: string({ default: '' }) },
+  // `templatesOf` names up to 100 schedules whose job records the response adds. It requires READ.
+  request: {
+    queue: string(),
+    limit: int32({ default: 1 }),
+    after: string({ default: '' }),
+    templatesOf: array(string(), { tag: 0 }),
+  },
   response: {
     ...result,
     // `nextAt` is -1 if the schedule has no further occurrence.
     schedules: array({ ...scheduleFields, nextAt: int64() }),
     hasMore: boolean({ default: false }),
+    templates: array({ id: string(), template: bytes() }, { tag: 0 }),
   },
 });
 

@@ -197,7 +197,8 @@ function addReplicas(groups: PartitionGroups, { image }: MetadataChange, one: Pa
   if (before.replicas.join() !== now.replicas.join()) {
     const moving = `${partition}: ${before.replicas.join(', ')} \u2192 ${now.replicas.join(', ')}`;
     const reason = reassignmentReasons[now.cause ?? before.cause ?? ReassignmentCause.CLIENT];
-    const message = `${now.addingReplicas.length > 0 ? 'started' : 'ended'} a reassignment`;
+    const ending = before.addingReplicas.every((id) => now.replicas.includes(id)) ? 'ended' : 'canceled';
+    const message = `${now.addingReplicas.length > 0 ? 'started' : ending} a reassignment`;
     groups.add(message, { event: 'replicas-changed', ...(reason && { reason }) }, { topic, detail: moving });
   }
 }

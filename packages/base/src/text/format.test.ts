@@ -1,15 +1,13 @@
 import { expect, test } from 'vitest';
-import { agoText, bytesText, clockText, countOf, durationText, rateText } from './format.ts';
+import { agoText, clockText, countOf, durationText, exactBytesText, rateText, zoneText } from './format.ts';
 
 test.each([
-  [0, '0 B'],
-  [999, '999 B'],
-  [1000, '1.0 KB'],
-  [123_456, '123 KB'],
-  [999_999, '1.0 MB'],
-  [5.25e12, '5.3 TB'],
-])('bytesText formats %d as %s', (bytes, text) => {
-  expect(bytesText(bytes)).toBe(text);
+  [0, '0 bytes'],
+  [1000, '1 KB'],
+  [67_108_864, '64 MiB'],
+  [1_048_588, '1,048,588 bytes'],
+])('exactBytesText formats %d as %s', (bytes, text) => {
+  expect(exactBytesText(bytes)).toBe(text);
 });
 
 test('agoText formats a time relative to now', () => {
@@ -28,6 +26,6 @@ test('durationText and rateText round to a readable precision', () => {
 
 test('clockText includes the date only if it is not today', () => {
   const now = new Date(2026, 11, 23, 14, 3, 7);
-  expect(clockText(now, now)).toBe('14:03:07');
-  expect(clockText(new Date(2026, 11, 22, 9, 0, 0), now)).toBe('2026-12-22 09:00:00');
+  expect(clockText(now, now)).toBe(`14:03:07 ${zoneText(now)}`);
+  expect(clockText(new Date(2026, 11, 22, 9, 0, 0), now)).toBe(`2026-12-22 09:00:00 ${zoneText(now)}`);
 });
