@@ -25,7 +25,7 @@ export const productLabels = { tidelog: 'Tidelog', kafka: kafkaLabel } as const;
 export const deleteQuickly = { 'log.segment.delete.delay.ms': 500 };
 
 /** For the benchmarks that measure a client or a feature, in which the disk's latency would hide the difference. */
-export const withoutFsync = { 'log.flush.before.ack': false };
+export const withoutFsync = { 'log.flush.before.ack': 'false' };
 
 /** Returns Tidelog, followed by Apache Kafka if Java and its jars are available. */
 export function products({ skip }: BenchmarkContext): readonly Product[] {
