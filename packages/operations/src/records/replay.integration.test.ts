@@ -70,3 +70,16 @@ test("a rejected record is found even if the target's settings are unreadable", 
   expect(await replay('table', confirmed, copiesOf(6))).toMatchObject({ copied: 5, rejected: [3] });
   await expect.poll(() => read('table')).toEqual([0, 1, 2, 4, 5]);
 });
+
+test('a replay copies nothing if another one ends while it reads its first records', async () => {
+  await kafka.admin.createTopics({ overtaken: {} });
+  const confirmed = await readReplay(kafka, 'overtaken', 'source');
+  const overtake = async (offset: number): Promise<void> => {
+    if (offset !== 5) return;
+    await replay('overtaken', confirmed, copiesOf(10));
+    await endReplay(kafka, 'overtaken');
+  };
+  await expect(replay('overtaken', confirmed, copiesOf(10, overtake))).rejects.toThrow('has ended since the preview');
+  await expect(replay('overtaken', confirmed, copiesOf(10))).rejects.toThrow('has ended since the preview');
+  await expect.poll(() => read('overtaken')).toEqual(range(10));
+});

@@ -83,12 +83,14 @@ export interface ReplayOptions {
   readonly deliveryTimeoutMs?: number;
 }
 
+type Positions = Readonly<Record<number, { readonly offset: number }>>;
+
 export class Replay implements AsyncDisposable {
   readonly #kafka: Kafka;
   readonly #options: ReplayOptions;
   readonly #producer: Producer;
   /** The stored position, once this producer has fenced all earlier ones. */
-  #positions: Readonly<Record<number, { readonly offset: number }>> | undefined;
+  #positions: Positions | undefined;
   readonly #counts = { copied: 0, copiedBefore: 0, unconfirmed: 0 };
 
   constructor(kafka: Kafka, options: ReplayOptions) {
@@ -120,7 +122,6 @@ export class Replay implements AsyncDisposable {
    * @throws {StateChangedError} if another replay of the selection has ended since the confirmation.
    */
   async copy(copies: AsyncIterable<RecordCopy>): Promise<boolean> {
-    await this.#checkNotEnded();
     for await (const chunk of this.#chunksOf(copies)) if (!(await this.#copyChunk(chunk))) return false;
     return true;
   }
@@ -129,18 +130,21 @@ export class Replay implements AsyncDisposable {
     await this.#producer.close();
   }
 
-  async #checkNotEnded(): Promise<void> {
-    const { confirmed, source } = this.#options;
-    if (confirmed === undefined) return;
-    const { lastCommit } = await readReplay(this.#kafka, confirmed.id, source);
-    if (lastCommit === '' || lastCommit === confirmed.lastCommit) return;
-    if (Object.keys(await this.#stablePositions(confirmed.id)).length > 0) return;
-    throw new StateChangedError('Another replay of these records has ended since the preview. Nothing more was copied');
-  }
-
-  async #stablePositions(id: string): Promise<Readonly<Record<number, { readonly offset: number }>>> {
-    const groups = await this.#kafka.admin.listConsumerGroupOffsets([id], { requireStable: true });
-    return groups[id]?.[this.#options.source] ?? {};
+  /** Fences other replays of the selection, and returns their position. Call it immediately before the first copy. */
+  async #takeOver({ id, lastCommit: confirmedCommit }: Pick<ReplayState, 'id' | 'lastCommit'>): Promise<Positions> {
+    const { source } = this.#options;
+    const { lastCommit, positions: seen } = await readReplay(this.#kafka, id, source);
+    const hasNewCommit = lastCommit !== '' && lastCommit !== confirmedCommit;
+    const hasStarted = hasNewCommit || Object.keys(seen).length > 0;
+    const readPositions = async (): Promise<Positions> => {
+      const groups = await this.#kafka.admin.listConsumerGroupOffsets([id], { requireStable: true });
+      const positions = groups[id]?.[source] ?? {};
+      if (!hasStarted || Object.keys(positions).length > 0) return positions;
+      throw new StateChangedError('Another replay of these records has ended since the preview. Nothing more was copied');
+    };
+    // Fencing erases the last commit, so that a retry with the same confirmation would pass.
+    if (hasNewCommit) await readPositions();
+    return await this.#producer.transaction(readPositions);
   }
 
   /**
@@ -197,8 +201,8 @@ export class Replay implements AsyncDisposable {
       this.#counts.copied += chunk.length;
       return;
     }
+    const positions = (this.#positions ??= await this.#takeOver(confirmed));
     const copied = await this.#producer.transaction(async (transaction) => {
-      const positions = (this.#positions ??= await this.#stablePositions(confirmed.id));
       const missing = chunk.filter(({ partition, offset }) => offset >= (positions[partition]?.offset ?? 0));
       if (missing.length === 0) return 0;
       const ends = new Map(missing.map(({ partition, offset }) => [partition, offset + 1]));
