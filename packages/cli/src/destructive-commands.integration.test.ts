@@ -4,7 +4,8 @@ import { Kafka, UnrecoverableError, type Queue } from '@tidelog/client';
 import { createCluster, type TestCluster } from '@tidelog/testing';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Readable } from 'node:stream';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { printed } from './testing/orders-cluster.ts';
 
 let cluster: TestCluster;
@@ -234,4 +235,22 @@ describe('queues', () => {
     const states = () => Promise.all(Object.keys(before).map(async (id) => (await queue.get(id))?.state));
     await expect.poll(states).toEqual(Object.values({ ...before, ...changes }));
   });
+
+  test.for(['delete', 'purge --state waiting'])(
+    '%s leaves a queue that was recreated during its prompt',
+    async (line) => {
+      const name = newName();
+      await kafka.queue(name).add('old');
+      const confirmAfterRecreation = async function* () {
+        await kafka.queue(name).delete();
+        await kafka.queue(name).add('new');
+        yield 'y\n';
+      };
+      const input = Object.assign(Readable.from(confirmAfterRecreation()), { isTTY: true });
+      using _in = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never);
+      using _err = vi.spyOn(process, 'stderr', 'get').mockReturnValue({ isTTY: true, write: () => true } as never);
+      await expect(run(`queues ${line} ${name}`)).rejects.toThrow('was deleted and created again');
+      expect(await kafka.queue(name).describe()).toMatchObject({ waiting: 1 });
+    },
+  );
 });

@@ -10,7 +10,7 @@ import type { QueueSummary } from '@tidelog/operations/views';
 import { finishedJobStates, jobStates } from '@tidelog/protocol';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { collect, withClient, withCommonOptions, type CommonFlags } from '../support/common-options.ts';
-import { confirmDeletion, confirmWarnings } from '../support/confirmation.ts';
+import { confirmTopicDeletion, confirmWarnings } from '../support/confirmation.ts';
 import { confirmTime } from '../support/dates.ts';
 import { printLines } from '../support/escaped-console.ts';
 import { examples } from '../support/help-examples.ts';
@@ -44,8 +44,13 @@ interface Flags extends CommonFlags, QueueLimits, JobRetention {
   readonly yes?: boolean;
 }
 
+interface ActionContext {
+  readonly kafka: Kafka;
+  readonly filter: RecordFilter;
+}
+
 /** Resolves with a confirmation, unless it has printed its own result. `id` is the second argument. */
-type Action = (queue: Queue<Buffer>, flags: Flags, id: string, filter: RecordFilter) => Promise<string | void>;
+type Action = (queue: Queue<Buffer>, flags: Flags, id: string, context: ActionContext) => Promise<string | void>;
 
 const noQueues = 'There are no queues.';
 const shownCharacters = 80;
@@ -69,7 +74,7 @@ export function addQueues(program: Command): void {
           text: flags.contains,
           where: flags.filter,
         });
-        return await action(await existingQueue(kafka, name), flags, id, filter);
+        return await action(await existingQueue(kafka, name), flags, id, { filter, kafka });
       });
       if (done !== undefined) printDone(done, flags);
     });
@@ -243,7 +248,7 @@ const listSchedules: Action = async (queue, { max, after, json }) => {
   if (next !== undefined) console.error(`For the next page, add --after ${next}`);
 };
 
-const listJobs: Action = async (queue, { state, max = 1, after, json }, _, filter) => {
+const listJobs: Action = async (queue, { state, max = 1, after, json }, _, { filter }) => {
   const { jobs, next } = await findJobs(queue, { state, filter, after, limit: max });
   if (json === true) printJson({ jobs: jobs.map(jsonOf), next: next ?? null });
   else if (jobs.length === 0)
@@ -282,7 +287,7 @@ const reschedule: Action = async (queue, { at }, id) => {
   throw new Error(`queue ${queue.name} has no waiting or delayed job with ID ${id}`);
 };
 
-const redrive: Action = async (queue, flags, _, filter) => {
+const redrive: Action = async (queue, flags, _, { filter }) => {
   const { all, max, id: ids = [], dryRun } = flags;
   if (all !== true && max === undefined && ids.length === 0 && !filter.isFiltering) {
     throw new Error('specify one of --all, --max and --id, or a filter');
@@ -369,16 +374,18 @@ const unschedule: Action = async (queue, _, id) => {
   throw new Error(`queue ${queue.name} has no schedule with ID ${id}`);
 };
 
-const remove: Action = async (queue, flags) => {
-  await confirmDeletion(`queue ${queue.name} with its jobs and schedules`, flags);
+const remove: Action = async (queue, flags, _, { kafka }) => {
+  const subject = `queue ${queue.name} with its jobs and schedules`;
+  await confirmTopicDeletion(kafka.cluster, { names: [queue.name], subject }, flags);
   await queue.delete();
   return `Deleted queue ${queue.name}.`;
 };
 
-const purge: Action = async (queue, flags) => {
+const purge: Action = async (queue, flags, _, { kafka }) => {
   const { state, json } = flags;
   const count = (await queue.describe())?.[state] ?? 0;
-  await confirmDeletion(`all ${state} jobs of queue ${queue.name} (currently ${count})`, flags);
+  const subject = `all ${state} jobs of queue ${queue.name} (currently ${count})`;
+  await confirmTopicDeletion(kafka.cluster, { names: [queue.name], subject }, flags);
   const purged = await queue.purge({ states: [state as Exclude<JobState, 'active'>] });
   return json === true ? printJson({ purged }) : `Removed ${counted(purged, `${state} job`)}.`;
 };
