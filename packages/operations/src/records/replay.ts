@@ -49,6 +49,8 @@ export async function endReplay({ admin }: Kafka, id: string): Promise<void> {
 export async function mayReplayOnce(kafka: Kafka, source: string): Promise<boolean> {
   const id = `${idPrefix}check`;
   try {
+    // Without the permission to delete it, the check's group would remain and appear to lag.
+    await endReplay(kafka, id);
     await using producer = kafka.producer({ transactionalId: id, transactionTimeoutMs });
     await producer.transaction((one) => one.commitOffsets(id, [{ topic: source, partition: 0, offset: 0 }]));
     await endReplay(kafka, id);
@@ -140,7 +142,9 @@ export class Replay implements AsyncDisposable {
       const groups = await this.#kafka.admin.listConsumerGroupOffsets([id], { requireStable: true });
       const positions = groups[id]?.[source] ?? {};
       if (!hasStarted || Object.keys(positions).length > 0) return positions;
-      throw new StateChangedError('Another replay of these records has ended since the preview. Nothing more was copied');
+      throw new StateChangedError(
+        'Another replay of these records has ended since the preview. Nothing more was copied',
+      );
     };
     // Fencing erases the last commit, so that a retry with the same confirmation would pass.
     if (hasNewCommit) await readPositions();

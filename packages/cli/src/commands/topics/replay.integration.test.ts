@@ -94,7 +94,7 @@ test('a replay stops before a rejected record, and then continues, skips it or s
   for (const options of ['', '', ' --restart'])
     await expect(run(command + options)).rejects.toThrow('add --skip-rejected');
   expect(await run(`${command} --skip-rejected`)).toMatch(
-    /copied or skipped 100 of them.*rejects record 0@100.*Replayed 249 of 250.*Skipped 1/s,
+    /copied or skipped 100 of them.*rejects record 0@100.*Replayed 249 of 250.*includes 100 .*Skipped 1/s,
   );
   expect(await read('table')).toHaveLength(100 + 249);
 });
@@ -121,4 +121,22 @@ test('a replay fails if its records were deleted after the preview', async () =>
   using _err = vi.spyOn(process, 'stderr', 'get').mockReturnValue({ isTTY: true, write: () => true } as never);
   await expect(run('topics replay expiring --to late')).rejects.toThrow('were deleted after the preview');
   expect(await read('late')).toEqual([]);
+});
+
+test('a replay that another one has overtaken copies nothing, and does not advise a new run', async () => {
+  await kafka.admin.createTopics({ contested: {}, once: {} });
+  await kafka.producer().send('contested', { value: 'a' });
+  const command = ['topics', 'replay', 'contested', '--to', 'once', '--bootstrap-server', cluster.bootstrap];
+  const confirmAfterOther = async function* () {
+    await runCommand(...command, '--yes');
+    yield 'y\n';
+  };
+  const input = Object.assign(Readable.from(confirmAfterOther()), { isTTY: true });
+  using _in = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input as never);
+  using _err = vi.spyOn(process, 'stderr', 'get').mockReturnValue({ isTTY: true, write: () => true } as never);
+  using _log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  using error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  await expect(runCommand(...command)).rejects.toThrow('has ended since the preview');
+  expect(error).toHaveBeenLastCalledWith(expect.stringContaining('a new run would copy them again'));
+  expect(await read('once')).toHaveLength(1);
 });
