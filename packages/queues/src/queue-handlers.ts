@@ -81,7 +81,7 @@ export function queueHandlers(deps: QueueRequestDeps): BoundHandler[] {
   const route = <A extends Api>(api: A, handle: Handle<A>, empty: ResponseInputOf<A> & object): BoundHandler => {
     const respond: Handle<A> = (_, request, context) =>
       handle(deps, request, context).catch((error: unknown) => ({ ...empty, ...rejection(error) }));
-    // A connection gets one scan at a time. ListJobs ensures that itself, because it also serves lookups.
+    // A connection gets one page at a time. ListJobs ensures that itself, because it also serves lookups.
     return bind(handler(api, [0, 0], respond, { pipelined: api.key !== ListSchedules.key }), deps);
   };
   return [
@@ -224,7 +224,7 @@ const handleListJobs: Handle<typeof ListJobs> = async (deps, request, context) =
   const limit = Math.max(1, Math.min(request.limit, maxJobsPerRequest));
   const found =
     id === null
-      ? await context.inSteps(queue.core.list(stateOf(request), limit + 1, offset < 0 ? undefined : { time, offset }))
+      ? queue.core.list(stateOf(request), limit + 1, offset < 0 ? undefined : { time, offset })
       : [queue.core.get(Buffer.from(id)) ?? []].flat();
   const isUncommitted = id !== null && queue.core.isReserved(Buffer.from(id));
   const maxBytesOf = (job: JobView): number => job.maxBytes + (hasState(job) ? maxStateBytes : 0);

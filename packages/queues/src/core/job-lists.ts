@@ -66,6 +66,21 @@ export function viewOf(jobs: JobTable, row: number): JobView {
   };
 }
 
+export type JobPosition = Pick<JobView, 'time' | 'offset'>;
+
+/** Returns the first jobs of a state after a position. Finished jobs come newest first, and others oldest first. */
+export function pageOf(jobs: JobTable, state: JobState, limit: number, after?: JobPosition): JobView[] {
+  const sign = isFinished(state) ? -1 : 1;
+  const { time, offset } = after ?? { time: -sign * Infinity, offset: 0 };
+  const compare = (row: number): number => jobs.timeOf(row) - time || jobs.offsetOf(row) - offset;
+  const views = listsOf[state].flatMap((list) => {
+    const rows = jobs.rowsOf(list);
+    const following = sign > 0 ? rows.from((row) => compare(row) <= 0) : rows.before((row) => compare(row) < 0);
+    return Array.from(following.take(limit), (row) => viewOf(jobs, row));
+  });
+  return views.sort((one, other) => sign * (one.time - other.time || one.offset - other.offset)).slice(0, limit);
+}
+
 export function isUnchanged(jobs: JobTable, row: number, { state, endOffset }: UnchangedJobs): boolean {
   return (
     listsOf[state].includes(jobs.listOf(row)) && Math.max(jobs.offsetOf(row), jobs.stateOffset.get(row)) < endOffset
@@ -96,31 +111,5 @@ export class JobScanner {
     }
     this.#scannedRow = row;
     return ids;
-  }
-
-  /** Scans all rows for the first jobs after a position. The queue may change whenever the generator yields. */
-  *list(state: JobState, limit: number, after?: Pick<JobView, 'time' | 'offset'>): Steps<JobView[]> {
-    const jobs = this.#table();
-    const lists = listsOf[state];
-    if (countOf(jobs, lists) === 0) return [];
-    const sign = isFinished(state) ? -1 : 1;
-    const compare = (time: number, offset: number, to: Pick<JobView, 'time' | 'offset'>): number =>
-      sign * (time - to.time || offset - to.offset);
-    const best = (views: JobView[]) => views.sort((one, other) => compare(one.time, one.offset, other)).slice(0, limit);
-    let found: JobView[] = [];
-    let last: JobView | undefined;
-    for (let row = 1; row <= jobs.lastRow; row++) {
-      if (row % maxScannedPerStep === 0) yield;
-      if (this.#table() !== jobs) return yield* this.list(state, limit, after);
-      if (!lists.includes(jobs.listOf(row))) continue;
-      const time = jobs.timeOf(row);
-      const offset = jobs.offsetOf(row);
-      if ((after && compare(time, offset, after) <= 0) || (last && compare(time, offset, last) > 0)) continue;
-      found.push(viewOf(jobs, row));
-      if (found.length < 2 * limit) continue;
-      found = best(found);
-      last = found.at(-1);
-    }
-    return best(found);
   }
 }

@@ -1,14 +1,15 @@
 /**
  * The jobs of one queue, in typed arrays outside the JavaScript heap. A job is a row number. It is found by ID through
- * a hash table, and is in one list, which is a binary heap by time and offset. Everything grows in small steps, so that
+ * a hash table, and is in one list, which is sorted by time and offset. Everything grows in small steps, so that
  * no insertion blocks the event loop.
  */
 import { assert } from '@tidelog/base';
 import { HashIndex } from './hash-index.ts';
+import { SortedRows } from './sorted-rows.ts';
 
 const pageBits = 10;
 const pageSize = 1 << pageBits;
-/** The memory of a row, including its heap entry and its share of the hash index (9 to 18 bytes), but not its ID. */
+/** The memory of a row, including its list entry and its share of the hash index (9 to 18 bytes), but not its ID. */
 const rowBytes = 56;
 const wordsPerRow = 10;
 const idsPerPage = 256;
@@ -69,24 +70,6 @@ class FloatField {
   }
 }
 
-/** An array of row numbers that allocates its pages on demand. */
-class RowArray {
-  readonly #pages: Int32Array[] = [];
-
-  get(index: number): number {
-    return this.#pages[index >>> pageBits]?.[index & (pageSize - 1)] ?? 0;
-  }
-
-  set(index: number, row: number): void {
-    (this.#pages[index >>> pageBits] ??= new Int32Array(pageSize))[index & (pageSize - 1)] = row;
-  }
-
-  /** Frees a page if two are unused beyond `length`. */
-  trim(length: number): void {
-    if (this.#pages.length > (length >>> pageBits) + 2) this.#pages.pop();
-  }
-}
-
 /**
  * Stores IDs in cells of one size, each followed by its row. The last cell fills any gap, so the memory of removed IDs
  * is freed for IDs of other sizes.
@@ -94,11 +77,6 @@ class RowArray {
 interface IdSlab {
   readonly pages: Buffer[];
   cells: number;
-}
-
-interface Heap {
-  readonly rows: RowArray;
-  size: number;
 }
 
 /** An ID within a larger buffer. A `RecordCursor` is one, so a replay creates no Buffer for each job. */
@@ -123,14 +101,14 @@ export class JobTable {
   readonly #offset = new FloatField(this.#rows, 0);
   readonly #time = new FloatField(this.#rows, 2);
   readonly #list = new IntField(this.#rows, 9, { shift: 0, bits: 4 });
-  /** The row's position in its heap, or the next free row. */
-  readonly #position = new IntField(this.#rows, 6);
+  /** Links the free rows. */
+  readonly #nextFree = new IntField(this.#rows, 6);
   /** 0 for a free row. */
   readonly #idLength = new IntField(this.#rows, 9, { shift: 4, bits: 8 });
   readonly #idCell = new IntField(this.#rows, 7);
   readonly #byHash = new HashIndex();
   readonly #slabs: IdSlab[] = [];
-  readonly #heaps: Heap[] = [];
+  readonly #lists: SortedRows[] = [];
   #size = 0;
   #lastRow = 0;
   #freeRow = noRow;
@@ -191,12 +169,17 @@ export class JobTable {
   }
 
   sizeOf(list: number): number {
-    return this.#heaps[list]?.size ?? 0;
+    return this.#lists[list]?.size ?? 0;
   }
 
   /** Returns the row with the earliest time. */
   first(list: number): number {
-    return this.sizeOf(list) === 0 ? noRow : this.#heap(list).rows.get(0);
+    return this.#lists[list]?.first ?? noRow;
+  }
+
+  /** The rows of a list, by time and then by offset. Only the table may change them. */
+  rowsOf(list: number): SortedRows {
+    return (this.#lists[list] ??= new SortedRows((one, other) => this.#precedes(one, other)));
   }
 
   #hashOf(bytes: Uint8Array, start: number, length: number): number {
@@ -218,7 +201,7 @@ export class JobTable {
     const hash = this.#hashOf(id.bytes, id.keyAt, id.keyLength);
     if (this.#find(id, hash) !== noRow) return noRow;
     const row = this.#freeRow === noRow ? this.#grow() : this.#freeRow;
-    this.#freeRow = this.#position.get(row);
+    this.#freeRow = this.#nextFree.get(row);
     this.#storeId(row, id);
     this.#byHash.add(hash, row);
     this.#offset.set(row, offset);
@@ -240,16 +223,15 @@ export class JobTable {
     this.#size--;
     this.#usedBytes -= indexBytesOf(this.#idLength.get(row));
     this.#idLength.set(row, 0);
-    this.#position.set(row, this.#freeRow);
+    this.#nextFree.set(row, this.#freeRow);
     this.#freeRow = row;
   }
 
   /** Returns a table with the same jobs and no free rows. The jobs get new row numbers. */
   compacted(): JobTable {
     const table = new JobTable(this.#seed);
-    for (let list = 0; list < this.#heaps.length; list++) {
-      for (let position = 0; position < this.sizeOf(list); position++) {
-        const row = this.#heap(list).rows.get(position);
+    for (let list = 0; list < this.#lists.length; list++) {
+      for (const row of this.rowsOf(list).from(() => false)) {
         const copy = table.insert(rangeOf(this.idOf(row, noPrefix)), this.offsetOf(row), list, this.timeOf(row));
         for (const field of publicFields) table[field].set(copy, this[field].get(row));
       }
@@ -321,45 +303,18 @@ export class JobTable {
     return (this.#idCell.get(row) % idsPerPage) * cellBytesOf(this.#idLength.get(row));
   }
 
-  #heap(list: number): Heap {
-    return (this.#heaps[list] ??= { rows: new RowArray(), size: 0 });
-  }
-
   #enter(row: number, list: number, time: number): void {
     this.#list.set(row, list);
     this.#time.set(row, time);
-    const heap = this.#heap(list);
-    heap.size++;
-    this.#settle(heap, row, heap.size - 1);
+    this.rowsOf(list).add(row);
   }
 
   #leave(row: number): void {
     assert(this.listOf(row) >= 0, 'the job has been removed');
-    const heap = this.#heap(this.#list.get(row));
-    heap.size--;
-    const last = heap.rows.get(heap.size);
-    if (last !== row) this.#settle(heap, last, this.#position.get(row));
-    heap.rows.trim(heap.size);
+    this.rowsOf(this.#list.get(row)).remove(row);
   }
 
-  /** Fills the vacant position `at` of a heap with a row, and restores the heap's order. */
-  #settle({ rows, size }: Heap, row: number, vacant: number): void {
-    for (let at = vacant; ;) {
-      let to = (at - 1) >> 1;
-      if (at === 0 || at > vacant || !this.#isBefore(row, rows.get(to))) {
-        to = 2 * at + 1;
-        if (to + 1 < size && this.#isBefore(rows.get(to + 1), rows.get(to))) to++;
-        if (to >= size || !this.#isBefore(rows.get(to), row)) to = at;
-      }
-      const placed = to === at ? row : rows.get(to);
-      rows.set(at, placed);
-      this.#position.set(placed, at);
-      if (to === at) return;
-      at = to;
-    }
-  }
-
-  #isBefore(one: number, other: number): boolean {
-    return (this.timeOf(one) - this.timeOf(other) || this.offsetOf(one) - this.offsetOf(other)) < 0;
+  #precedes(one: number, other: number): boolean {
+    return (this.timeOf(one) - this.timeOf(other) || this.offsetOf(one) - this.offsetOf(other) || one - other) < 0;
   }
 }

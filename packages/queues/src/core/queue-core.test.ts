@@ -113,11 +113,12 @@ test('the memory of a burst is freed although some jobs stay, even during a scan
   const queue = new Scenario(...ids);
   queue.decide((decision) => queue.core.reschedule(Buffer.from('9999'), 500, decision));
   const before = queue.core.get(Buffer.from('9999'));
-  const scan = queue.core.list('delayed', 10);
+  const scan = queue.core.findUnchanged({ state: 'delayed', endOffset: Infinity }, 10);
   scan.next();
   for (const id of ids.slice(1, -1)) queue.decide((decision) => queue.core.cancel(Buffer.from(id), decision));
   expect(queue.core.allocatedBytes).toBeLessThan(100_000);
-  expect([scan.next().value, queue.fetch()]).toMatchObject([[before], [{ offset: 0 }]]);
+  expect(scan.next().value).toEqual([before?.id]);
+  expect([queue.core.list('delayed', 10), queue.fetch()]).toMatchObject([[before], [{ offset: 0 }]]);
 });
 
 /** Adds enough jobs that canceling them compacts the table. Call it first, so that later jobs get new rows. */
@@ -366,7 +367,7 @@ test.for([
     queue.finish(outcome);
     queue.failOver();
   }
-  expect(queue.core.list(state, 10).next().value).toMatchObject([{ offset: 2 }, { offset: 1 }]);
+  expect(queue.core.list(state, 10)).toMatchObject([{ offset: 2 }, { offset: 1 }]);
   queue.wait(900);
   expect(queue.status).toMatchObject({ [state]: 1, waiting: 1 });
   // The retention of the finished job must not remove the job that replaces it.
