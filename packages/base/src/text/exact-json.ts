@@ -25,6 +25,29 @@ export function parseExactJson(text: string): unknown {
   });
 }
 
+/** Matches every number of a JSON text, and some parts of strings. */
+const numbers = /(?:^|[:,[])\s*(-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?=\s*(?:[,\]}]|$))/g;
+
+/**
+ * Like `JSON.parse`, but a number becomes raw JSON if it is beyond the safe integers, or if `JSON.stringify` would
+ * spell it differently, as with `1.50`.
+ */
+export function parseJsonAsWritten(text: string): unknown {
+  numbers.lastIndex = 0;
+  let match = numbers.exec(text);
+  while (match !== null && isPlainNumber(match[1] as string)) match = numbers.exec(text);
+  // A reviver is several times slower.
+  if (match === null) return JSON.parse(text);
+  return json.parse(text, (_, value, { source }) =>
+    typeof value === 'number' && !isPlainNumber(source) ? json.rawJSON(source) : value,
+  );
+}
+
+function isPlainNumber(source: string): boolean {
+  const number = Number(source);
+  return Math.abs(number) <= Number.MAX_SAFE_INTEGER && String(number) === source;
+}
+
 /** Returns false if `JSON.parse` rounds no integer of the text. In most texts, it reads only every 16th character. */
 export function mayHaveUnsafeInteger(text: string): boolean {
   for (let end = unsafeDigitsMin - 1; end < text.length; end += unsafeDigitsMin) {

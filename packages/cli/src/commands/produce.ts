@@ -10,7 +10,7 @@ import { duplicateSignalMs } from '../support/stop-signal.ts';
 import { Deliveries, placeText, type InputPlace } from '../records/deliveries.ts';
 import { InputTooLargeError, linesByChunkOf, wholeOf } from '../records/input-lines.ts';
 import { recordOfJson } from '../records/json-record.ts';
-import { recordOfLine, type LineFormat } from '../records/record-input.ts';
+import { recordOfLine, type InputRecord, type LineFormat } from '../records/record-input.ts';
 import {
   checkNotExpired,
   checkSize,
@@ -120,9 +120,9 @@ async function produce(first: string | undefined, others: readonly string[], fla
   await sendAll(producer, topic, await Array.fromAsync(values, (value) => prepare({ value })), flags);
 }
 
-type Prepare = (record: PlainRecord) => PlainRecord | Promise<PlainRecord>;
+type Prepare = (record: InputRecord) => PlainRecord | Promise<PlainRecord>;
 /** Returns undefined for a line that has no record. */
-type LineParser = (line: Buffer) => PlainRecord | undefined;
+type LineParser = (line: Buffer) => InputRecord | undefined;
 
 /** Sends the records given as arguments and prints the partition and offset of each. */
 async function sendAll(
@@ -161,11 +161,11 @@ async function stream({ kafka, producer, topic, parse, prepare, flags }: StreamJ
     console.error('Enter one record per line. Press Ctrl-D to finish.');
   const deliveries = new Deliveries(producer, topic);
   let place: InputPlace = { source: 'standard input' };
-  const sendPrepared = (record: PlainRecord): Promise<void> => {
+  const sendPrepared = (record: PlainRecord): Promise<void> | undefined => {
     checkSize(record, maxRecordBytes);
     return deliveries.send(record, place);
   };
-  const send = (record: PlainRecord): Promise<void> => {
+  const send = (record: InputRecord): Promise<void> | undefined => {
     checkNotExpired(record, expiryMs);
     const prepared = prepare(record);
     return prepared instanceof Promise ? prepared.then(sendPrepared) : sendPrepared(prepared);
@@ -180,7 +180,8 @@ async function stream({ kafka, producer, topic, parse, prepare, flags }: StreamJ
     for await (const lines of linesByChunkOf(input, maxInputBytes)) {
       for (const bytes of lines) {
         const record = parse(bytes);
-        if (record !== undefined) await send(record);
+        const waiting = record && send(record);
+        if (waiting !== undefined) await waiting;
         if (deliveries.hasInvalidRecord) return;
         place = { source, line: ++line };
       }
@@ -272,21 +273,20 @@ function lineFormat({ keySeparator, property, readerProperty }: ProduceFlags): L
 }
 
 /** Returns a function that applies --key, --partition and --header to a record. */
-function commonParts({ key, header, partition }: ProduceFlags): (record: PlainRecord) => PlainRecord {
+function commonParts({ key, header, partition }: ProduceFlags): (record: InputRecord) => PlainRecord {
   // Split only at the first "=". Commas and brackets are part of the value.
   const pairs = header.map((text) => {
     const at = text.indexOf('=');
     if (at <= 0) throw new Error(`invalid --header "${text}": expected name=value`);
     return [text.slice(0, at), text.slice(at + 1)] as const;
   });
-  const parts = {
-    ...(key === undefined ? {} : { key }),
-    ...(partition === undefined ? {} : { partition: Number(partition) }),
-  };
-  return ({ headers = [], ...record }) => {
-    const own = Array.isArray(headers) ? headers : Object.entries(headers);
-    return { ...record, ...parts, headers: [...own, ...pairs] };
-  };
+  return (record) => ({
+    key: key ?? record.key,
+    value: record.value,
+    timestamp: record.timestamp,
+    partition: partition === undefined ? record.partition : Number(partition),
+    headers: record.headers === undefined ? pairs : [...record.headers, ...pairs],
+  });
 }
 
 function producerOptions({ compressionCodec, requestRequiredAcks }: ProduceFlags): ProducerOptions {

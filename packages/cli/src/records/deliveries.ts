@@ -2,7 +2,7 @@
 import { counted, errorMessage } from '@tidelog/base';
 import { hasCode, type PlainRecord, type Producer } from '@tidelog/client';
 
-/** Each record in flight has a promise, which takes more memory than a short line. */
+/** Each record in flight has a receipt, which can take more memory than a short line. */
 const unflushedMax = 50_000;
 const reportIntervalMs = 1000;
 
@@ -37,10 +37,13 @@ export class Deliveries {
     return this.#hasInvalidRecord;
   }
 
-  /** Resolves when the next record may follow. */
-  send(record: PlainRecord, place: InputPlace): Promise<void> {
-    this.#producer.send(this.#topic, record).then(this.#onWritten, (error: unknown) => this.#onFailed(error, place));
-    return ++this.#sent % unflushedMax === 0 ? this.#producer.flush() : this.#producer.ready();
+  /** Returns a promise if the next record must wait. */
+  send(record: PlainRecord, place: InputPlace): Promise<void> | undefined {
+    const onFailed = (error: Error): void => this.#onFailed(error, place);
+    const receipt = { onPartitioned: ignore, onDelivered: this.#onWritten, onFailed };
+    const hasSpace = this.#producer.sendReporting(this.#topic, record, receipt);
+    if (++this.#sent % unflushedMax === 0) return this.#producer.flush();
+    return hasSpace ? undefined : this.#producer.ready();
   }
 
   /** Waits for the records in flight, and returns the number written. Throws if any failed, or the input has. */
@@ -65,6 +68,8 @@ export class Deliveries {
     console.error(`${placeText(place)} was not delivered: ${errorMessage(error)}`);
   }
 }
+
+function ignore(): void {}
 
 function recordsWere(count: number): string {
   return `${counted(count, 'record')} ${count === 1 ? 'was' : 'were'}`;

@@ -23,8 +23,12 @@ export async function* linesByChunkOf(stream: Input, maxBytes: number): AsyncGen
   const line = new LimitedBytes(maxBytes);
   let isAfterReturn = false;
   function* split(chunk: Buffer): Generator<Buffer> {
+    let nextFeed = -1;
+    let nextReturn = -1;
     for (let start = 0; start < chunk.length;) {
-      const end = lineEndOf(chunk, start);
+      if (nextFeed < start) nextFeed = indexOrEnd(chunk, lineFeed, start);
+      if (nextReturn < start) nextReturn = indexOrEnd(chunk, carriageReturn, start);
+      const end = Math.min(nextFeed, nextReturn);
       const completesEnding = isAfterReturn && chunk[start] === lineFeed;
       isAfterReturn = chunk[end] === carriageReturn;
       if (end > start) line.add(chunk.subarray(start, end));
@@ -37,11 +41,9 @@ export async function* linesByChunkOf(stream: Input, maxBytes: number): AsyncGen
   if (last.length > 0) yield [last];
 }
 
-/** Returns the index of the next LF or CR, or the chunk's length. */
-function lineEndOf(chunk: Buffer, start: number): number {
-  let end = start;
-  while (end < chunk.length && chunk[end] !== lineFeed && chunk[end] !== carriageReturn) end++;
-  return end;
+function indexOrEnd(chunk: Buffer, byte: number, start: number): number {
+  const index = chunk.indexOf(byte, start);
+  return index < 0 ? chunk.length : index;
 }
 
 /** Returns all bytes of a stream. Throws as soon as they exceed `maxBytes`. */

@@ -1,7 +1,8 @@
 /** Parses the JSON lines that `tidelog consume --json` and the console export. */
 import { isUtf8 } from 'node:buffer';
+import { parseJsonAsWritten } from '@tidelog/base';
 import { invalidTextError } from '@tidelog/base/text-file';
-import type { PlainRecord } from '@tidelog/client';
+import type { InputRecord } from './record-input.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -12,13 +13,15 @@ const exportedFields = ['topic', 'offset', 'deliveryCount', 'truncated', 'omitte
 const noTimestamp = -1;
 
 /** Parses a JSON line into a record. Its topic and offset are ignored. The value may be any JSON. */
-export function recordOfJson(line: Buffer, { keepPartition = false } = {}): PlainRecord {
+export function recordOfJson(line: Buffer, { keepPartition = false } = {}): InputRecord {
   const record = parse(line);
   if (!isObject(record) || !('value' in record || 'valueBase64' in record)) {
     throw new Error('each line must be a JSON object with a "value" field, such as {"key":"k","value":"v"}');
   }
   checkFields(record, recordFields, exportedFields);
-  const { headers, timestamp = noTimestamp, partition, truncated } = record;
+  const { headers, timestamp: time = noTimestamp, truncated } = record;
+  const timestamp = plainValueOf(time);
+  const partition = plainValueOf(record['partition']);
   if (truncated === true) throw new Error('cannot produce a truncated record; export it with "tidelog consume --json"');
   if (keepPartition && !Number.isInteger(partition))
     throw new Error('--keep-partition requires an integer "partition" field');
@@ -28,8 +31,8 @@ export function recordOfJson(line: Buffer, { keepPartition = false } = {}): Plai
     key: bytesOf(record, 'key'),
     value: bytesOf(record, 'value'),
     headers: headersOf(headers ?? []),
-    ...(keepPartition && { partition: partition as number }),
-    ...(timestamp !== noTimestamp && { timestamp: timestamp as number }),
+    partition: keepPartition ? (partition as number) : undefined,
+    timestamp: timestamp === noTimestamp ? undefined : (timestamp as number),
   };
 }
 
@@ -37,30 +40,20 @@ function parse(line: Buffer): unknown {
   if (!isUtf8(line) || line.includes(0)) throw invalidTextError('it');
   // Files that were concatenated have a byte order mark in the middle.
   const text = line.toString('utf8').replace(/^\ufeff/, '');
-  let record: unknown;
   try {
-    record = JSON.parse(text);
+    return parseJsonAsWritten(text);
   } catch (cause) {
+    if (!(cause instanceof SyntaxError)) throw cause;
     throw new Error(`invalid JSON: ${text.slice(0, 80)}`, { cause });
   }
-  if (!isObject(record) || hasOnlyText(record)) return record;
-  const { key, value, headers } = JSON.parse(text, numberAsWritten) as Fields;
-  return { ...record, ...('value' in record && { value }), key, headers };
 }
 
-/** Returns true if no key, value or header needs to be serialized. */
-function hasOnlyText({ key, value, headers }: Fields): boolean {
-  const isText = (part: unknown): boolean => part === undefined || part === null || typeof part === 'string';
-  const hasText = (header: unknown): boolean => (isObject(header) ? Object.values(header).every(isText) : false);
-  return isText(key) && isText(value) && (Array.isArray(headers) ? headers.every(hasText) : hasText(headers ?? {}));
-}
+/** This function exists in Node.js but not yet in TypeScript's type definitions. */
+const json = JSON as JSON & { isRawJSON: (value: unknown) => boolean };
 
-/** These functions exist in Node.js but not yet in TypeScript's type definitions. */
-const json = JSON as JSON & { rawJSON: (text: string) => unknown; isRawJSON: (value: unknown) => boolean };
-
-/** Preserves the source text of numbers, because converting a 64-bit ID to a JavaScript number would round it. */
-function numberAsWritten(_name: string, value: unknown, context?: { readonly source: string }): unknown {
-  return typeof value === 'number' && context !== undefined ? json.rawJSON(context.source) : value;
+/** Reads a field that is not copied, so that its notation does not matter, as in `1.7e12`. */
+function plainValueOf(field: unknown): unknown {
+  return json.isRawJSON(field) ? Number(JSON.stringify(field)) : field;
 }
 
 function headersOf(headers: unknown): [string, string | Buffer | null][] {
@@ -88,7 +81,7 @@ function checkFields(fields: Fields, known: readonly string[], ignored: readonly
 
 function bytesOf(fields: Fields, name: 'key' | 'value'): string | Buffer | null {
   const value = fields[name] ?? null;
-  const base64 = fields[`${name}Base64`] ?? null;
+  const base64 = fields[name === 'key' ? 'keyBase64' : 'valueBase64'] ?? null;
   if (base64 !== null) {
     if (value !== null) throw new Error(`expected either "${name}" or "${name}Base64", but found both`);
     return decodeBase64(base64, `${name}Base64`);

@@ -1,6 +1,11 @@
 /** Parses the plain lines of `tidelog produce`. They stay bytes, so data that is not valid UTF-8 is preserved. */
 import type { PlainRecord } from '@tidelog/client';
 
+/** A record as it was read, before the options that apply to all records. */
+export interface InputRecord extends PlainRecord {
+  readonly headers?: readonly (readonly [string, string | Buffer | null])[] | undefined;
+}
+
 /** Describes how a line is parsed into a record. It corresponds to the properties of kafka-console-producer. */
 export interface LineFormat {
   /** Separates the key from the value. Undefined if lines have no key. */
@@ -21,7 +26,7 @@ interface HeaderFormat {
 }
 
 /** Parses a line into a record. Throws if an expected separator is missing. */
-export function recordOfLine(line: Buffer, format: LineFormat): PlainRecord {
+export function recordOfLine(line: Buffer, format: LineFormat): InputRecord {
   const { keySeparator, headers, nullMarker } = format;
   const isNull = (bytes: Buffer): boolean => nullMarker !== undefined && bytes.equals(Buffer.from(nullMarker));
   let value = line;
@@ -37,7 +42,7 @@ export function recordOfLine(line: Buffer, format: LineFormat): PlainRecord {
     key = isNull(before) ? null : before;
     value = after;
   }
-  return { key, value: isNull(value) ? null : value, ...(pairs === undefined ? {} : { headers: pairs }) };
+  return { key, value: isNull(value) ? null : value, headers: pairs };
 }
 
 function splitAt(line: Buffer, separator: string, what: string): [Buffer, Buffer] {

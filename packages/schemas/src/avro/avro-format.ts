@@ -1,10 +1,9 @@
 /** Avro: the typed format, and the codec for JSON text. */
-import { andThen, stringifyExactJson } from '@tidelog/client/serde';
+import { andThen, parseJsonAsWritten, stringifyExactJson } from '@tidelog/client/serde';
 import { cached } from '../cache.ts';
 import { fetchReferences, type NamedSchema, type RegistryClient } from '../registry-client.ts';
 import type { Schema } from '../resources.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
-import { parseRawJson } from '../untrusted-json.ts';
 import { parseAvro, withoutComments } from './avro-parser.ts';
 import { avroReader } from './avro-reader.ts';
 import type { AvroType } from './avro-types.ts';
@@ -35,7 +34,7 @@ export function avroCodec(schema: string, references: readonly NamedSchema[]) {
   const read = avroReader(type, type, 'json');
   const write = avroWriter(type, 'json');
   return {
-    encode: (text: string): Uint8Array => write(parseRawJson(text)),
+    encode: (text: string): Uint8Array => write(parseJsonAsWritten(text)),
     decode: (payload: Buffer): string => stringifyExactJson(read(payload)),
   };
 }

@@ -26,7 +26,7 @@ function within(step: string, error: unknown): unknown {
 }
 
 /**
- * Returns a function that encodes a payload. JSON must come from `parseRawJson`. With `acceptsOlder`, a value can have
+ * Returns a function that encodes a payload. A number of JSON can be raw JSON. With `acceptsOlder`, a value can have
  * the form of an earlier version: an int for a long, a field under its alias, or null for a removed field.
  */
 export function avroWriter(type: AvroType, source: Representation, options?: Options): (value: unknown) => Buffer {
@@ -235,9 +235,11 @@ function converterOf(type: AvroType, source: Source): ((value: unknown) => unkno
   if (logical === undefined) return source === 'value' ? undefined : (value) => fromJson(type, value);
   if (source === 'json') {
     return (value) => {
+      if (typeof value === 'string') return logical.encode(value);
+      const text = JSON.stringify(value ?? null);
       // The round trip turns the raw numbers of a duration into numbers.
-      if (!rawJson.isRawJSON(value)) return logical.encode(JSON.parse(JSON.stringify(value ?? null)));
-      return logical.isDecimal ? logical.encode(value.rawJSON) : fromJson(type, value);
+      if (typeof value !== 'number' && !rawJson.isRawJSON(value)) return logical.encode(JSON.parse(text));
+      return logical.isDecimal ? logical.encode(text) : fromJson(type, value);
     };
   }
   if (jsKindOf(type) === 'date') return (value) => (isValidDate(value) ? BigInt(value.getTime()) : undefined);

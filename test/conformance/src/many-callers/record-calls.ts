@@ -24,7 +24,7 @@ function onProducer(write: (producer: Producer, index: number, setting: Setting)
   };
 }
 
-export const producerCalls: Table<Producer, 'setCompression'> = {
+export const producerCalls: Table<Producer, 'setCompression' | 'sendReporting'> = {
   send: perRecord(
     onProducer(async (producer, index, { name, options }) => {
       assert.equal((await producer.send(name, { value: `${index}` }, options)).offset, index);
