@@ -168,7 +168,7 @@ export function textParserOf({ deserialize }: { readonly deserialize: object }):
 
 /** Serializes a key or value. A text-based serde returns a string, which the producer encodes directly into a batch. */
 export function serializeWith<Input>(serde: Serde<unknown, Input>, value: Input, context: SerdeContext): unknown {
-  const format = textFormats.get(serde.serialize);
+  const format = textFormats.get((serde as { readonly serialize: object }).serialize);
   return format === undefined ? serde.serialize(value, context) : format(value as never, context);
 }
 

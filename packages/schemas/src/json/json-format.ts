@@ -51,18 +51,15 @@ export function jsonFormat<T, Input>(
   const validate = validatorOf<T>(validator);
   const parse = jsonReader(validate, expected);
   const print = (output: T): string => stringifyExactJson(toJson(output));
+  const readBack = (text: string) => andThen(parse(text), (read) => ({ text, read }));
   // The registered schema describes the validator's output, so that is written, unlike in the client's `json()`.
   const checkedText = (value: Input, context?: SerdeContext) =>
     andThen(validate(value), (output) => {
-      const printed = print(output);
       // The producer rejects a value that a consumer would reject or change. A key keeps the notation of its numbers.
-      const written =
-        context?.part === 'key'
-          ? andThen(parse(printed), (read) => ({ text: printed, read }))
-          : writeChecked(toJson(output), parse, {});
+      const written = context?.part === 'key' ? readBack(print(output)) : writeChecked(toJson(output), parse, {});
       return andThen(written, ({ text, read }) => {
         const again = print(read);
-        if (again === printed || isDeepStrictEqual(parseExactJson(again), parseExactJson(printed))) return text;
+        if (again === text || isDeepStrictEqual(parseExactJson(again), parseExactJson(print(output)))) return text;
         throw new TypeError(
           `A consumer would read ${text.slice(0, 200)} as ${again.slice(0, 200)}. ` +
             'The validator runs for writing and for reading, so it must not change its own output',
