@@ -17,7 +17,7 @@ const root = resolve(import.meta.dirname, '..');
 export const oldestNode = { command: workspace.engines.node.slice('>='.length), libraries: '22.15' } as const;
 
 /** Optional native dependencies of packages/cli. They cannot be bundled and are loaded on first use. */
-export const nativeLibraries = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
+export const nativeLibraries = ['lz4-napi', 'snappy'];
 
 /** The modules that run in worker threads. Each is a file of its own, which `workerFile` finds by this name. */
 export const workerEntryPoints = {

@@ -18,6 +18,7 @@ import { steps } from './benchmarks/steps.ts';
 import { testKit } from './benchmarks/test-kit.ts';
 import { consume, produce } from './benchmarks/throughput.ts';
 import { tieredStorage } from './benchmarks/tiered-storage.ts';
+import { width } from './benchmarks/width.ts';
 import { parseOptions, type Options } from './options.ts';
 import { currentEnvironment } from './report/environment.ts';
 import { recordRun, resultsFile, type Run } from './report/results.ts';
@@ -44,6 +45,7 @@ const standalone = [
   balancer,
   tieredStorage,
   growth,
+  width,
   soak,
 ];
 const benchmarks = [...comparisons, ...standalone];

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { parseOptions } from './options.ts';
 
-const known = ['produce', 'fetch', 'soak'];
+const known = ['produce', 'fetch', 'width', 'soak'];
 const defaults = { rounds: '3', scale: '1', minutes: '120', record: false };
 
-test('selects all benchmarks except the soak test unless --only is given', () => {
+test('selects all benchmarks except the unpublished ones unless --only is given', () => {
   expect(parseOptions(defaults, known, [])).toEqual({
     names: ['produce', 'fetch'],
     rounds: 3,

@@ -17,14 +17,16 @@ export interface Options {
   readonly soak: SoakOptions;
 }
 
+/** These look for defects, and run only on request. */
+const unpublished = ['width', 'soak'];
+
 /**
  * `known` lists the benchmark names, and `nodeFlags` the extra flags of the brokers.
  *
  * @throws {Error} If a value is invalid, or if `--record` would store results that are not comparable with others.
  */
 export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: readonly string[]): Options {
-  // The soak test takes longer than all other benchmarks together.
-  const names = flags.only?.split(',') ?? known.filter((name) => name !== 'soak');
+  const names = flags.only?.split(',') ?? known.filter((name) => !unpublished.includes(name));
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`unknown benchmark "${unknown}": expected one of ${known.join(', ')}`);
   const rounds = Number(flags.rounds);
@@ -38,6 +40,7 @@ export function parseOptions(flags: Flags, known: readonly string[], nodeFlags: 
     throw new Error(`invalid --minutes "${flags.minutes}": expected a positive number`);
   if (flags.record && (scale !== 1 || nodeFlags.length > 0))
     throw new Error('--record needs the standard workloads: remove --scale and TIDELOG_BENCH_NODE_FLAGS');
-  if (flags.record && names.includes('soak')) throw new Error('the soak test is not published: remove --record');
+  const unrecordable = names.find((name) => unpublished.includes(name));
+  if (flags.record && unrecordable !== undefined) throw new Error(`${unrecordable} is not published: remove --record`);
   return { names, rounds, scale, soak: { minutes, snapshots: flags.snapshots } };
 }

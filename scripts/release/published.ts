@@ -35,7 +35,7 @@ export const published: readonly Published[] = [
     description: 'A Kafka-compatible broker and its command-line tools',
     keywords: ['kafka', 'broker', 'kraft', 'streaming'],
     bin: { tidelog: 'bin/tidelog.mjs' },
-    optionalDependencies: ['@node-rs/crc32', 'lz4-napi', 'snappy'],
+    optionalDependencies: ['lz4-napi', 'snappy'],
   },
   {
     name: '@tidelog/testing',

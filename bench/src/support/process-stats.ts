@@ -1,6 +1,6 @@
 /** Reads statistics on Linux: the memory, CPU time, wait time and open files of a process, and the idle CPU time. */
 import { dlopen } from 'node:ffi';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { sumOf } from './statistics.ts';
 
 const libc = dlopen(null, {
@@ -10,8 +10,19 @@ const libc = dlopen(null, {
 
 /** Returns the resident memory in bytes. */
 export function residentBytes(pid: number): number {
-  const match = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
-  if (match === null) throw new Error(`cannot read VmRSS of process ${pid}`);
+  return memoryBytes(pid, 'VmRSS');
+}
+
+/** Returns a function that reports the largest resident memory since this call, in bytes. */
+export function startPeakBytes(pid: number): () => number {
+  // See proc_pid_clear_refs(5).
+  writeFileSync(`/proc/${pid}/clear_refs`, '5');
+  return () => memoryBytes(pid, 'VmHWM');
+}
+
+function memoryBytes(pid: number, field: string): number {
+  const match = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+  if (match === null) throw new Error(`cannot read ${field} of process ${pid}`);
   return Number(match[1]) * 1024;
 }
 

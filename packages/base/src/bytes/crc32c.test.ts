@@ -1,7 +1,9 @@
-import { crc32c as native } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { expect, test } from 'vitest';
 import { crc32cByTables } from './crc32c.ts';
 import { SeededRandom } from '../world/random.ts';
+
+const native = (zlib as unknown as { crc32c: (bytes: Uint8Array) => number }).crc32c;
 
 test('the table-based CRC-32C matches the native one for any length and seed', () => {
   expect(crc32cByTables(Buffer.from('123456789'))).toBe(0xe306_9283);

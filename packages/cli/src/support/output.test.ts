@@ -17,6 +17,23 @@ test('the last column is wrapped if the table is wider than the terminal', () =>
   expect(lines(30)).toEqual(lines());
 });
 
+test('columns align by the width of their text, and wrapping loses no character', () => {
+  const table = tableText(
+    [
+      { key: '注文', meaning: 'x'.repeat(50) },
+      { key: 'order', meaning: 'y' },
+    ],
+    columns,
+    41,
+  );
+  expect(table.split('\n').map((line) => line.trimEnd())).toEqual([
+    ' KEY      MEANING',
+    ` 注文     ${'x'.repeat(30)}`,
+    `          ${'x'.repeat(20)}`,
+    ' order    y',
+  ]);
+});
+
 test('an empty list prints a message on a terminal and nothing to a pipe', () => {
   const isTerminal = process.stdout.isTTY;
   const printed: string[] = [];

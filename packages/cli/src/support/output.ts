@@ -1,6 +1,7 @@
 /** Output helpers for commands: tables for people and JSON for scripts. */
 import { bigintAsInteger, escapeForTerminals } from '@tidelog/base';
-import Table from 'cli-table3';
+import stringWidth from 'fast-string-width';
+import { wrapAnsi } from 'fast-wrap-ansi';
 import { printLines } from './escaped-console.ts';
 
 export interface Column<Row> {
@@ -15,30 +16,29 @@ export function printTable<Row>(rows: readonly Row[], columns: readonly Column<R
 
 /** Renders a table. If it exceeds `width`, wraps the last column, unless that would make the column too narrow. */
 export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Row>[], width = Infinity): string {
-  const all = tableOf(rows, columns);
-  const last = columns.at(-1);
-  if (last === undefined || widthOf(all) <= width) return all;
-  const available = width - widthOf(tableOf(rows, columns.slice(0, -1))) - gap.length;
-  return available < minWrapWidth ? all : tableOf(rows, columns, available);
+  const titles = columns.map(({ title }) => title);
+  const cells = [titles, ...rows.map((row) => columns.map(({ value }) => escapeForTerminals(String(value(row)))))];
+  const widths = columns.map((_, at) => cells.reduce((max, row) => Math.max(max, stringWidth(row[at] ?? '')), 0));
+  const available = width - widths.slice(0, -1).reduce((sum, one) => sum + one + gap.length, 2 * margin.length);
+  const wraps = available >= minWrapWidth && available < (widths.at(-1) ?? 0);
+  if (wraps) widths[widths.length - 1] = available;
+  const pad = (text: string, at: number): string => {
+    const padding = ' '.repeat((widths[at] ?? 0) - stringWidth(text));
+    return columns[at]?.right === true ? padding + text : text + padding;
+  };
+  const lines = wraps ? cells.flatMap((row) => wrapLast(row, available)) : cells;
+  return lines.map((line) => margin + line.map(pad).join(gap) + margin).join('\n');
 }
 
-const gap = '  ';
-const minWrapWidth = 24;
+const margin = ' ';
+const gap = '    ';
+const minWrapWidth = 22;
 
-function widthOf(text: string): number {
-  return Math.max(...text.split('\n').map((line) => line.length));
-}
-
-function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[], lastWidth?: number): string {
-  const table = new Table({
-    ...(lastWidth !== undefined && { colWidths: [...columns.slice(1).map(() => null), lastWidth], wordWrap: true }),
-    head: columns.map(({ title }) => title),
-    colAligns: columns.map(({ right }) => (right === true ? 'right' : 'left')),
-    style: { head: [], border: [], compact: true },
-    chars: borderless,
-  });
-  for (const row of rows) table.push(columns.map(({ value }) => escapeForTerminals(String(value(row)))));
-  return table.toString();
+/** Returns the lines of a row. Only the first one has the other cells. */
+function wrapLast(row: readonly string[], width: number): string[][] {
+  const others = row.slice(0, -1);
+  const parts = wrapAnsi(row.at(-1) ?? '', width, { hard: true }).split('\n');
+  return parts.map((part, index) => [...others.map((cell) => (index === 0 ? cell : '')), part]);
 }
 
 export function printJson(value: unknown): void {
@@ -68,21 +68,3 @@ export function printDone(text: string | readonly string[], { json }: { readonly
   if (json === true) printJson({ done: lines.join('\n') });
   else printLines(lines);
 }
-
-const borderless = {
-  top: '',
-  'top-mid': '',
-  'top-left': '',
-  'top-right': '',
-  bottom: '',
-  'bottom-mid': '',
-  'bottom-left': '',
-  'bottom-right': '',
-  left: '',
-  'left-mid': '',
-  mid: '',
-  'mid-mid': '',
-  right: '',
-  'right-mid': '',
-  middle: gap,
-};
