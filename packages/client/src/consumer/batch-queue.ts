@@ -264,6 +264,6 @@ function corruptBatch(partitionName: string, { baseOffset }: BatchHeader): Kafka
 }
 
 /** Estimates the memory that a record takes once it is delivered with its headers. */
-function heapBytesOf({ size, headerCount }: BatchRecord): number {
+export function heapBytesOf({ size, headerCount }: BatchRecord): number {
   return size + heapBytesPerRecord + heapBytesPerHeader * headerCount;
 }

@@ -128,3 +128,23 @@ test('the messages of a failed batch are retried in offset order although the ha
   await consumer.close();
   expect([saved, await kafka.admin.committedOffsets('reordered')]).toEqual([[0], { reordered: { 0: 1 } }]);
 });
+
+test('an outage does not keep a large batch of every partition in memory, and all continue after it', async () => {
+  await using kafka = new Kafka({ brokers: servers.bootstrap, logger: silentLogger });
+  const partitions = 12;
+  await kafka.admin.createTopics({ outage: { partitions } });
+  const value = Buffer.alloc(8 * 1024 * 1024);
+  const producer = kafka.producer({ compression: 'zstd', maxRequestBytes: 2 * value.length });
+  for (let partition = 0; partition < partitions; partition++) await producer.send('outage', { partition, value });
+  const started = new Set<number>();
+  let startedInOutage: number | undefined;
+  await kafka.consumer({ topics: ['outage'], stopAtEnd: true }).runBatches(
+    ({ partition, attempt }) => {
+      started.add(partition);
+      if (started.size >= 8 && attempt > 20) startedInOutage ??= started.size;
+      if (startedInOutage === undefined) throw new Error('database unavailable');
+    },
+    { attempts: Infinity, backoff: () => 20 },
+  );
+  expect([startedInOutage, started.size]).toEqual([8, partitions]);
+});

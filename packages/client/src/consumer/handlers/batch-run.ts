@@ -8,6 +8,7 @@ import { checkOptions } from '../../check-options.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { callHandler } from '../../telemetry/tracing.ts';
 import { BatchCollector, batchOptionNames, type BatchOptions } from './batch-collector.ts';
+import { heapBytesOf } from '../batch-queue.ts';
 import type { ConsumerRuntime } from '../consumer-runtime.ts';
 import { FailurePolicy, type Failure } from './failure-policy.ts';
 import type { HandlerCall } from './handler-calls.ts';
@@ -44,6 +45,12 @@ export interface ConsumerBatch<M> extends MessageBatch<M> {
 }
 
 type AnyMessage = Message<unknown, unknown>;
+
+/**
+ * Once the failed batches hold this many bytes, their backoffs count toward `concurrency`. An outage would otherwise
+ * keep a decoded batch of every partition in memory.
+ */
+const maxFailedBytes = 64 * 1024 * 1024;
 
 /** Without a failure, messages are unprocessed only if the handler has asked for their redelivery. */
 interface Outcome {
@@ -94,6 +101,8 @@ export class BatchRun {
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
   readonly #decoder: RecordDecoder<RecordLease>;
+  readonly #concurrency: number;
+  #failedBytes = 0;
   readonly #busy = new Set<PartitionBuffer>();
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: BatchHandler<never>, options: BatchRunOptions) {
@@ -102,6 +111,7 @@ export class BatchRun {
     this.#handler = handler as BatchHandler<unknown>;
     this.#collector = new BatchCollector(cluster.world, runtime, options);
     this.#loop = new RunLoop(cluster, runtime, options);
+    this.#concurrency = options.concurrency ?? 1;
     this.#failures = new FailurePolicy(cluster, runtime, this.#loop, options);
     this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
   }
@@ -116,6 +126,7 @@ export class BatchRun {
   }
 
   #startNext(): boolean {
+    if (this.#failedBytes >= maxFailedBytes && this.#busy.size >= this.#concurrency) return false;
     const lease = this.#collector.take((buffer) => !this.#busy.has(buffer));
     if (lease === undefined) return false;
     this.#busy.add(lease.buffer);
@@ -143,14 +154,19 @@ export class BatchRun {
     const messages = await this.#deserialize(lease);
     while (slice.isOver) await slice.next();
     if (!this.#canContinue(lease)) return false;
+    let failedBytes = 0;
     try {
       return await this.#call(lease, messages, 1);
     } catch (error) {
+      failedBytes = lease.records.reduce((sum, record) => sum + heapBytesOf(record), 0);
+      this.#failedBytes += failedBytes;
       const unprocessed = (): AnyMessage[] => messages.filter(({ offset }) => offset >= lease.from);
       const { isProcessed, failure } = await this.#retry(lease, { error, attempts: 1 }, unprocessed);
       if (failure === undefined) return isProcessed;
       if (!this.#failures.recovers) throw failure.error;
       return await this.#isolate(lease, unprocessed(), failure);
+    } finally {
+      this.#failedBytes -= failedBytes;
     }
   }
 
