@@ -22,8 +22,9 @@ const rejectionCodes = new Set(['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'I
 
 /** Returns the same ID for the same selection, so that the next attempt finds the position. */
 export function replayIdOf(sourceId: string, targetId: string, selection: ReplaySelection): string {
-  const { partitions = [], from, until, key, text, where, isolation = 'read_committed' } = selection;
-  const parts = [sourceId, targetId, partitions.toSorted((a, b) => a - b), from, until, key, text, where, isolation];
+  const { partitions = [], from, until, key, text, where, raw = false, isolation = 'read_committed' } = selection;
+  const filters = [from, until, key, text, where, raw, isolation];
+  const parts = [sourceId, targetId, partitions.toSorted((a, b) => a - b), ...filters];
   return idPrefix + hash('sha256', JSON.stringify(parts)).slice(0, 16);
 }
 

@@ -12,6 +12,7 @@ export const ReplaySelection = Type.Object(
     key: text,
     text,
     where: text,
+    raw: Type.Optional(Type.Boolean({ description: 'True if the filters read the bytes, without decoding them' })),
     isolation: Type.Optional(oneOf(['read_committed', 'read_uncommitted'])),
   },
   { additionalProperties: false, description: 'The filters that selected the records. They only identify the replay' },
