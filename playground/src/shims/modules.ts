@@ -47,6 +47,8 @@ const modules: Readonly<Record<string, object>> = {
   'node:util/types': { isDate: (value: unknown) => value instanceof Date },
   'node:v8': { getHeapStatistics: () => ({ heap_size_limit: 2 ** 30 }) },
   'node:vm': { runInNewContext: () => Date.now },
+  // As on Node.js 22, the checksum is computed in JavaScript.
+  'node:zlib': { crc32c: undefined },
 };
 
 export function builtinModule(name: string): object {
