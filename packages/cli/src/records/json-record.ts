@@ -11,6 +11,8 @@ const recordFields = [...headerFields, 'headers', 'timestamp', 'partition'];
 /** These describe where and how an exported record was read. */
 const exportedFields = ['topic', 'offset', 'deliveryCount', 'truncated', 'omittedHeaders'];
 const noTimestamp = -1;
+/** Java's JSON reader has the same limit, and others overflow their stack on deeper values. */
+const depthMax = 1000;
 
 /** Parses a JSON line into a record. Its topic and offset are ignored. The value may be any JSON. */
 export function recordOfJson(line: Buffer, { keepPartition = false } = {}): InputRecord {
@@ -87,9 +89,20 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): string | Buffer | null 
     return decodeBase64(base64, `${name}Base64`);
   }
   if (value === null) return null;
-  if (typeof value !== 'string') return JSON.stringify(value);
+  if (typeof value !== 'string') return textOf(value);
   if (!value.isWellFormed()) throw new Error(`"${name}" has half of a surrogate pair, which UTF-8 cannot encode`);
   return value;
+}
+
+function textOf(value: unknown): string {
+  const text = JSON.stringify(value);
+  if (text.length > 2 * depthMax && isDeeperThan(depthMax, value)) throw new Error('its JSON is nested too deeply');
+  return text;
+}
+
+function isDeeperThan(depth: number, value: unknown): boolean {
+  if (!isObject(value) && !Array.isArray(value)) return false;
+  return depth === 0 || Object.values(value).some((child) => isDeeperThan(depth - 1, child));
 }
 
 /** Node.js skips invalid characters, and stops at the first padding. */
