@@ -86,7 +86,8 @@ describe('web console', requireTools('chromium'), () => {
     await page.getByRole('link', { name: 'Topics' }).click();
     await page.getByRole('button', { name: 'New topic' }).click();
     await page.getByRole('dialog').getByLabel('Name').fill('orders');
-    await page.getByRole('button', { name: 'Create', exact: true }).click();
+    // On this screen, the next button appears at the same point, where a second click would count as a double click.
+    await page.getByRole('button', { name: 'Create', exact: true }).press('Enter');
     await page.getByRole('button', { name: 'Produce record' }).click();
     await page.getByLabel('Value', { exact: true }).fill('{"item": "<img src=x onerror=alert(1)>"}');
     await page.getByRole('button', { name: 'Produce', exact: true }).click();
