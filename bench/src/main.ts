@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFlags, repositoryRoot } from '@tidelog/harness';
 import { balancer } from './benchmarks/balancer.ts';
+import { batchWork } from './benchmarks/batch-work.ts';
 import { byKey } from './benchmarks/by-key.ts';
 import { callers } from './benchmarks/callers.ts';
 import { clients } from './benchmarks/clients.ts';
@@ -31,6 +32,7 @@ import { LiveCluster } from './support/live-cluster.ts';
 /** These share two clusters. `keyed` runs late, because Kafka's latency under load depends most on its warm-up. */
 const comparisons = [light, produce, steps, keyed, consume];
 const standalone = [
+  batchWork,
   startup,
   memory,
   network,

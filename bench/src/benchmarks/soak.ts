@@ -11,7 +11,7 @@ import type { ProcessCluster } from '@tidelog/harness';
 import type { Benchmark, BenchmarkContext } from '../support/benchmark.ts';
 import { deleteQuickly, prepareCluster } from '../support/broker-process.ts';
 import { activities, permanentTopic } from '../support/churn.ts';
-import { inspectFlag, memoryAfterCollection, writeHeapSnapshot } from '../support/heap-inspector.ts';
+import { inspectFlag, memoryAfterCollection, writeHeapSnapshot } from '../support/inspector.ts';
 import type { Measurement } from '../support/measurement.ts';
 import { lateGrowthOf } from '../support/statistics.ts';
 

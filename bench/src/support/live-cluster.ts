@@ -1,6 +1,6 @@
 /** A running three-node cluster with one connection per node. Tracks which nodes are still running. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectTo, type ProcessCluster } from '@tidelog/harness';
+import { connectTo, type NodeProcess, type ProcessCluster } from '@tidelog/harness';
 import type { Connection } from '@tidelog/net';
 import { DescribeQuorum, ErrorCode, Metadata } from '@tidelog/protocol';
 import { prepareCluster, productLabels, type Product } from './broker-process.ts';
@@ -54,6 +54,10 @@ export class LiveCluster implements AsyncDisposable {
 
   get running(): readonly LiveNode[] {
     return [...this.#running.values()];
+  }
+
+  get processes(): readonly NodeProcess[] {
+    return this.#processes.nodes;
   }
 
   get first(): LiveNode {
