@@ -45,10 +45,10 @@ type ReadPlan =
   /** Another replica may have the records. Reads below their end fail, or they would miss records or abort markers. */
   | { readonly kind: 'fail'; readonly hole: LostRange };
 
-const intact: LossPlan = { reads: { kind: 'serve' }, uploads: 'continue', election: 'lead', oldFiles: 'delete' };
+/** The plan for a log without losses, unless it is compared with the backup. */
+export const intact: LossPlan = { reads: { kind: 'serve' }, uploads: 'continue', election: 'lead', oldFiles: 'delete' };
 
 export function planLoss(losses: readonly Loss[], copies: Copies): LossPlan {
-  if (losses.length === 0 && copies.backup === undefined) return intact;
   return {
     reads: planReads(losses, copies),
     uploads: planUploads(losses),
