@@ -48,6 +48,7 @@ export class Chunks {
     );
     if (start === 0 && end === this.byteLength) return this;
     if (start === end) return Chunks.empty;
+    if (this.pieces.length === 1) return new Chunks([(this.pieces[0] as Buffer).subarray(start, end)], end - start);
     const out: Buffer[] = [];
     let at = 0;
     for (const piece of this.pieces) {

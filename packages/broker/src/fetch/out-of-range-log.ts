@@ -6,7 +6,7 @@ import { logEvent, type LogEvent, type Logger, type Millis, type TopicPartition,
 import type { RequestContext } from '@tidelog/net';
 import { ErrorCode } from '@tidelog/protocol';
 import type { Replica } from '../replication/replica.ts';
-import type { PartitionResult } from './partition-reader.ts';
+import type { PartitionResult } from './partition-result.ts';
 
 interface FetchedOffset extends TopicPartition {
   readonly fetchOffset: number;
