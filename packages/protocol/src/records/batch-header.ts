@@ -11,6 +11,7 @@
  * validation rejects.
  */
 import type { Chunks } from '@tidelog/base';
+import { int16At, int32At, int64At } from '../big-endian.ts';
 import { codecOf, type Codec } from './compression/codec.ts';
 
 export const batchHeaderLength = 61;
@@ -64,19 +65,19 @@ export class BatchHeader {
 
   /** Parses the header at position `at`. The caller must ensure that 61 bytes are available. */
   constructor(bytes: Buffer, at: number) {
-    this.baseOffset = int64(bytes, at);
-    this.batchLength = int32(bytes, at + headerField.batchLength);
-    this.partitionLeaderEpoch = int32(bytes, at + headerField.partitionLeaderEpoch);
-    this.magic = (byte(bytes, at + headerField.magic) << 24) >> 24;
-    this.crc = int32(bytes, at + headerField.crc) >>> 0;
-    this.attributes = int16(bytes, at + headerField.attributes);
-    this.lastOffsetDelta = int32(bytes, at + headerField.lastOffsetDelta);
-    this.baseTimestamp = int64(bytes, at + headerField.baseTimestamp);
-    this.maxTimestamp = int64(bytes, at + headerField.maxTimestamp);
-    this.producerId = int64(bytes, at + headerField.producerId);
-    this.producerEpoch = int16(bytes, at + headerField.producerEpoch);
-    this.baseSequence = int32(bytes, at + headerField.baseSequence);
-    this.recordCount = int32(bytes, at + headerField.recordCount);
+    this.baseOffset = int64At(bytes, at);
+    this.batchLength = int32At(bytes, at + headerField.batchLength);
+    this.partitionLeaderEpoch = int32At(bytes, at + headerField.partitionLeaderEpoch);
+    this.magic = ((bytes[at + headerField.magic] as number) << 24) >> 24;
+    this.crc = int32At(bytes, at + headerField.crc) >>> 0;
+    this.attributes = int16At(bytes, at + headerField.attributes);
+    this.lastOffsetDelta = int32At(bytes, at + headerField.lastOffsetDelta);
+    this.baseTimestamp = int64At(bytes, at + headerField.baseTimestamp);
+    this.maxTimestamp = int64At(bytes, at + headerField.maxTimestamp);
+    this.producerId = int64At(bytes, at + headerField.producerId);
+    this.producerEpoch = int16At(bytes, at + headerField.producerEpoch);
+    this.baseSequence = int32At(bytes, at + headerField.baseSequence);
+    this.recordCount = int32At(bytes, at + headerField.recordCount);
   }
 
   /** The size of the whole batch, including the header. */
@@ -135,20 +136,4 @@ export function readBatchHeader(bytes: Chunks, at = 0): BatchHeader | undefined 
     start -= piece.length;
   }
   return new BatchHeader(bytes.contiguous(at, batchHeaderLength), 0);
-}
-
-function byte(bytes: Buffer, at: number): number {
-  return bytes[at] as number;
-}
-
-function int16(bytes: Buffer, at: number): number {
-  return ((byte(bytes, at) << 24) | (byte(bytes, at + 1) << 16)) >> 16;
-}
-
-export function int32(bytes: Buffer, at: number): number {
-  return (byte(bytes, at) << 24) | (byte(bytes, at + 1) << 16) | (byte(bytes, at + 2) << 8) | byte(bytes, at + 3);
-}
-
-function int64(bytes: Buffer, at: number): number {
-  return int32(bytes, at) * 0x1_0000_0000 + (int32(bytes, at + 4) >>> 0);
 }

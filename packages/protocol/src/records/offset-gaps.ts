@@ -6,7 +6,8 @@
  *   gap batch      has no records
  */
 import type { Chunks } from '@tidelog/base';
-import { batchHeaderLength, batchLengthOverhead, headerField, int32, type BatchHeader } from './batch-header.ts';
+import { int32At } from '../big-endian.ts';
+import { batchHeaderLength, batchLengthOverhead, headerField, type BatchHeader } from './batch-header.ts';
 import { writeBatchHeader } from './write-header.ts';
 
 /** At level 1 of this feature, a topic can set message.offset.gaps.enable. */
@@ -69,8 +70,8 @@ export function hasEmptyBatch(batches: Chunks): boolean {
       const isSplit = position + batchHeaderLength > pieceEnd;
       const bytes = isSplit ? batches.contiguous(position, batchHeaderLength) : piece;
       const at = isSplit ? 0 : position - pieceStart;
-      if (int32(bytes, at + recordCountAt) === 0) return true;
-      position += batchLengthOverhead + (int32(bytes, at + batchLengthAt) >>> 0);
+      if (int32At(bytes, at + recordCountAt) === 0) return true;
+      position += batchLengthOverhead + (int32At(bytes, at + batchLengthAt) >>> 0);
     }
     pieceStart = pieceEnd;
   }

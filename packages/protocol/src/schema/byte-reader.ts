@@ -8,10 +8,10 @@
  * them, for example Long.MAX_VALUE for "no limit" or nanoseconds in place of milliseconds. Offsets, epochs and producer
  * IDs never get that large. The writer converts the clamped values back to Long.MAX_VALUE and Long.MIN_VALUE.
  */
-import { Chunks, uuidFromBytes, zeroUuid, type Uuid } from '@tidelog/base';
+import { Chunks, type Uuid } from '@tidelog/base';
+import { int32At, int64At } from '../big-endian.ts';
 import { ErrorCode, ProtocolError } from '../errors.ts';
-
-const twoTo32 = 0x1_0000_0000;
+import { uuidAt } from './recent-uuids.ts';
 
 export class ByteReader {
   #bytes: Buffer;
@@ -86,9 +86,9 @@ export class ByteReader {
 
   int64(): number {
     const at = this.#at;
-    if (at + 8 > this.#end) return int64At(this.#gather(8), 0);
+    if (at + 8 > this.#end) return clamp(int64At(this.#gather(8), 0));
     this.#at = at + 8;
-    return int64At(this.#bytes, at);
+    return clamp(int64At(this.#bytes, at));
   }
 
   float64(): number {
@@ -97,11 +97,9 @@ export class ByteReader {
 
   uuid(): Uuid {
     const at = this.#at;
-    if (at + 16 > this.#end) return uuidFromBytes(this.#gather(16));
+    if (at + 16 > this.#end) return uuidAt(this.#gather(16), 0);
     this.#at = at + 16;
-    const bytes = this.#bytes;
-    for (let i = at; i < at + 16; i++) if (bytes[i] !== 0) return uuidFromBytes(bytes, at);
-    return zeroUuid;
+    return uuidAt(this.#bytes, at);
   }
 
   /** Reads an unsigned varint of at most 5 bytes and 32 bits. */
@@ -151,6 +149,7 @@ export class ByteReader {
   protected chunks(length: number): Chunks {
     if (length > this.remaining) throw this.tooShort(length);
     if (length === 0) return Chunks.empty;
+    if (this.#at + length <= this.#end) return Chunks.from([this.take(length)]);
     const pieces: Buffer[] = [];
     for (let left = length; left > 0;) {
       this.#skipExhaustedPieces();
@@ -202,19 +201,8 @@ export class ByteReader {
   }
 }
 
-function int32At(bytes: Buffer, at: number): number {
-  return (
-    ((bytes[at] as number) << 24) |
-    ((bytes[at + 1] as number) << 16) |
-    ((bytes[at + 2] as number) << 8) |
-    (bytes[at + 3] as number)
-  );
-}
-
-function int64At(bytes: Buffer, at: number): number {
-  const high = int32At(bytes, at);
-  const value = high * twoTo32 + (int32At(bytes, at + 4) >>> 0);
-  if (high > 0x1f_ffff) return Number.MAX_SAFE_INTEGER;
+function clamp(value: number): number {
+  if (value > Number.MAX_SAFE_INTEGER) return Number.MAX_SAFE_INTEGER;
   return value < Number.MIN_SAFE_INTEGER ? Number.MIN_SAFE_INTEGER : value;
 }
 
