@@ -25,10 +25,12 @@ export function epochsBetween(epochs: readonly EpochStart[], from: number, to: n
 }
 
 export class LeaderEpochs {
-  #entries: EpochStart[];
+  #entries: readonly EpochStart[] = [];
+  /** Every append and fetch needs it. */
+  #latest = -1;
 
   constructor(entries: Iterable<EpochStart> = []) {
-    this.#entries = [...entries];
+    this.#set([...entries]);
   }
 
   get entries(): readonly EpochStart[] {
@@ -36,7 +38,7 @@ export class LeaderEpochs {
   }
 
   get latest(): number {
-    return this.#entries.at(-1)?.epoch ?? -1;
+    return this.#latest;
   }
 
   get earliest(): number {
@@ -59,14 +61,14 @@ export class LeaderEpochs {
       entries.length = entries.findLastIndex((entry) => entry.epoch < epoch && entry.startOffset < startOffset) + 1;
       entries.push({ epoch, startOffset });
     }
-    if (entries.at(-1) !== this.#entries.at(-1)) this.#entries = entries;
+    if (entries.at(-1) !== this.#entries.at(-1)) this.#set(entries);
   }
 
   /** Removes the epochs that start at or after the offset. Returns true if the entries changed. */
   truncateFromEnd(endOffset: number): boolean {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset);
     const changed = kept.length !== this.#entries.length;
-    if (changed) this.#entries = kept;
+    if (changed) this.#set(kept);
     return changed;
   }
 
@@ -76,12 +78,17 @@ export class LeaderEpochs {
     const holder = removed.at(-1);
     if (holder === undefined || (removed.length === 1 && holder.startOffset === startOffset)) return false;
     const kept = this.#entries.slice(removed.length);
-    this.#entries = [{ epoch: holder.epoch, startOffset }, ...kept];
+    this.#set([{ epoch: holder.epoch, startOffset }, ...kept]);
     return true;
   }
 
   clear(): void {
-    this.#entries = [];
+    this.#set([]);
+  }
+
+  #set(entries: readonly EpochStart[]): void {
+    this.#entries = entries;
+    this.#latest = entries.at(-1)?.epoch ?? -1;
   }
 
   /** Returns the end offset of an epoch: the start of the next epoch, or the log end offset for the latest epoch. */
