@@ -99,7 +99,7 @@ export class LogAppender {
       wallNow: options.wallNow,
     });
     const batch = assign(checked, { firstOffset: next, leaderEpoch: options.leaderEpoch, marker });
-    this.#accept([batch], checked.records);
+    this.#accept([batch], checked.records, options);
     return {
       kind: 'accepted',
       firstOffset: batch.firstOffset,
@@ -241,11 +241,7 @@ export class LogAppender {
   }
 
   /** Appends the replicated batches at the start of `records`, and returns their size in bytes. */
-  #appendToOneSegment(
-    batches: readonly AdmittedBatch[],
-    records: Chunks,
-    { wallNow, arrivedAt }: AppendOptions,
-  ): number {
+  #appendToOneSegment(batches: readonly AdmittedBatch[], records: Chunks, options: AppendOptions): number {
     let sizeInBytes = 0;
     let maxTimestamp = -1;
     let expectedOffset = this.#state.offsets.next;
@@ -257,11 +253,11 @@ export class LogAppender {
       if (batch.firstOffset > expectedOffset) this.#endAfterGap = batch.lastOffset + 1;
       expectedOffset = batch.lastOffset + 1;
     }
-    this.#rollFor({ sizeInBytes, lastOffset: expectedOffset - 1, maxTimestamp, wallNow });
+    this.#rollFor({ sizeInBytes, lastOffset: expectedOffset - 1, maxTimestamp, wallNow: options.wallNow });
     const { producers, context, segments, maintenance } = this.#state;
     if (maintenance.isCatchingUp) segments.active.onRecordsCopied();
     const known = producers.size;
-    this.#accept(batches, records.slice(0, sizeInBytes), arrivedAt);
+    this.#accept(batches, records.slice(0, sizeInBytes), options);
     context.producerBudget.onAdded(producers.size - known);
     return sizeInBytes;
   }
@@ -334,7 +330,7 @@ export class LogAppender {
   }
 
   /** Updates the offsets, leader epochs and producer state, and passes the batches to LogWriter. */
-  #accept(batches: readonly AdmittedBatch[], records: Chunks, arrivedAt?: number): void {
+  #accept(batches: readonly AdmittedBatch[], records: Chunks, { origin, arrivedAt }: AppendOptions): void {
     const state = this.#state;
     const { producers, epochs, offsets } = state;
     const { active } = state.segments;
@@ -366,6 +362,7 @@ export class LogAppender {
       lastOffset: offsets.next - 1,
       records,
       batches,
+      isReplicated: origin === 'replication',
       ended: ended ?? noneEnded,
     });
     if (epochsChanged) state.epochFile.onNewEpoch();
