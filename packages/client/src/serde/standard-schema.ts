@@ -4,6 +4,7 @@ import { adoptThenable } from '../thenable.ts';
 import { invalidRecord, InvalidRecordError, isInvalidRecord } from './invalid-record.ts';
 import type { SchemaNode } from './revive.ts';
 import { zodInputSchema, type ZodValidator } from './zod-contract.ts';
+import { isSynchronousZod } from './zod-sync.ts';
 
 interface Issue {
   readonly message: string;
@@ -71,10 +72,13 @@ export function validatorOf<T>(schema: StandardSchema<T, unknown>): Validate<T> 
 function zodValidator<T>(schema: ZodSchema<T>, validate: Validate<T>): Validate<T> {
   const isSuccess = (run: unknown): run is { readonly value: T } =>
     (run as { readonly issues?: unknown[] } | undefined)?.issues?.length === 0 && 'value' in (run as object);
+  // The getters of a recursive schema may not work before its first use.
+  let isSynchronous: boolean | undefined;
   return (value) => {
     let run;
     try {
-      run = schema._zod.run({ value, issues: [] }, {});
+      isSynchronous ??= isSynchronousZod(schema);
+      run = schema._zod.run({ value, issues: [] }, isSynchronous ? { async: false } : {});
     } catch {
       return validate(value);
     }
