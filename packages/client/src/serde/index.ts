@@ -1,6 +1,6 @@
 /** What @tidelog/schemas needs from the client. Its bundle would contain the whole client if it used the main index. */
 export { brandErrorClasses, errorMessage, realTime } from '@tidelog/base';
-export { isOpaque, parseExactJson, parseJsonAsWritten, stringifyExactJson } from '@tidelog/base';
+export { isOpaque, mayHaveUnsafeInteger, parseExactJson, parseJsonAsWritten, stringifyExactJson } from '@tidelog/base';
 export { formatDateTime, formatTime, nanosPerDay, parseTime, parseTimestamp } from '@tidelog/base';
 export { andThen, type MaybePromise } from '../thenable.ts';
 export { invalidRecord, InvalidRecordError, isInvalidRecord } from './invalid-record.ts';

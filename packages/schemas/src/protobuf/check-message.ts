@@ -11,24 +11,42 @@ import { describeValue } from '../values.ts';
 type Properties = Readonly<Record<string, unknown>>;
 
 export function checkMessage(type: DescMessage, given: unknown, path: string): void {
-  const expected = `a message of type ${type.typeName}`;
+  const { expected, names, namesOfMessage } = descriptionOf(type);
   const object = objectOf(given, path, expected);
   const { $typeName } = object;
   if (($typeName ?? type.typeName) !== type.typeName) reject(path, expected, $typeName);
-  const names = $typeName === undefined ? [] : ['$typeName', '$unknown'];
   for (const member of type.members) {
     const value = object[member.localName];
-    if (value === undefined || value === null) continue;
-    checkMember(member, value, `${path}.${member.localName}`);
-    names.push(member.localName);
+    if (value !== undefined && value !== null) checkMember(member, value, `${path}.${member.localName}`);
   }
-  checkNames(object, names, path);
+  checkNames(object, $typeName === undefined ? names : namesOfMessage, path);
+}
+
+interface Description {
+  readonly expected: string;
+  readonly names: ReadonlySet<string>;
+  /** With the properties that protobuf-es adds. */
+  readonly namesOfMessage: ReadonlySet<string>;
+}
+
+const descriptions = new WeakMap<DescMessage, Description>();
+const oneofNames = { set: new Set(['case', 'value']), unset: new Set<string>() };
+
+function descriptionOf(type: DescMessage): Description {
+  const known = descriptions.get(type);
+  if (known !== undefined) return known;
+  const names = new Set(type.members.map(({ localName }) => localName));
+  const namesOfMessage = new Set([...names, '$typeName', '$unknown']);
+  const description = { expected: `a message of type ${type.typeName}`, names, namesOfMessage };
+  descriptions.set(type, description);
+  return description;
 }
 
 /** Throws if a property that is not in `names` has data. */
-function checkNames(object: Properties, names: readonly string[], path: string): void {
-  for (const [key, value] of Object.entries(object)) {
-    if (value === undefined || value === null || typeof value === 'function' || names.includes(key)) continue;
+function checkNames(object: Properties, names: ReadonlySet<string>, path: string): void {
+  for (const key of Object.keys(object)) {
+    const value = names.has(key) ? undefined : object[key];
+    if (value === undefined || value === null || typeof value === 'function') continue;
     throw new TypeError(
       `Invalid ${path}.${key}: no such field. Field names are camelCase, and a oneof is { case, value }`,
     );
@@ -39,7 +57,7 @@ function checkMember(member: DescField | DescOneof, given: unknown, path: string
   if (member.kind === 'oneof') {
     const oneof = objectOf(given, path, '{ case, value }');
     const field = member.fields.find(({ localName }) => localName === oneof['case']);
-    checkNames(oneof, field === undefined ? [] : ['case', 'value'], path);
+    checkNames(oneof, field === undefined ? oneofNames.unset : oneofNames.set, path);
     if (field !== undefined) checkValue(field, oneof['value'], `${path}.value`);
   } else if (member.fieldKind === 'list') {
     if (!Array.isArray(given) && !types.isTypedArray(given)) reject(path, 'an array', given);
@@ -63,8 +81,9 @@ function checkValue(field: DescField, value: unknown, path: string): void {
     return;
   }
   const expected = primitiveTypeOf(scalar);
+  if (typeof value === expected) return;
   const isInteger = typeof value === 'bigint' || (typeof value === 'string' && /^-?\d+$/.test(value));
-  if (typeof value !== expected && !(expected === 'number' && isInteger)) reject(path, `a ${expected}`, value);
+  if (expected !== 'number' || !isInteger) reject(path, `a ${expected}`, value);
 }
 
 function primitiveTypeOf(scalar: ScalarType | undefined): string {
@@ -79,6 +98,8 @@ function checkJson(value: unknown, path: string): void {
 }
 
 function objectOf(value: unknown, path: string, expected: string): Properties {
+  // Nearly every value is a plain object, and the other checks are slow.
+  if (value?.constructor === Object) return value as Properties;
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value) && !types.isDate(value);
   return isObject && !isOpaque(value) ? (value as Properties) : reject(path, expected, value);
 }

@@ -71,6 +71,8 @@ function messagesAt(siblings: readonly DescriptorProto[], prefix: string, [index
   const counted = siblings[index];
   if (counted === undefined) return [];
   const declared = siblings.filter((one) => !isMapEntry(one));
+  if (rest.length === 0 && declared.length === siblings.length)
+    return [{ name: prefix + counted.name, message: counted }];
   const others = declared.slice(Math.max(0, index - (siblings.length - declared.length)), index + 1).reverse();
   return [...new Set([counted, ...others])].flatMap((message) => {
     if (isMapEntry(message)) return [];

@@ -2,7 +2,7 @@
 import { fromBinary, fromJson, toBinary, toJson } from '@bufbuild/protobuf';
 import type { DescField, DescMessage, FileRegistry, JsonValue, ScalarType } from '@bufbuild/protobuf';
 import type { FileDescriptorProto } from '@bufbuild/protobuf/wkt';
-import { parseExactJson, stringifyExactJson } from '@tidelog/client/serde';
+import { mayHaveUnsafeInteger, parseExactJson, stringifyExactJson } from '@tidelog/client/serde';
 import type { NamedSchema } from '../registry-client.ts';
 import { parseFiles } from './descriptors.ts';
 import { link, wellKnownFiles } from './link.ts';
@@ -30,6 +30,7 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
   const declared = indexesByName(root);
   const names = [...declared.keys()];
   const name = names.find((one) => message === undefined || one === message || one === `${root.package}.${message}`);
+  const indexes = encodeIndexes(declared.get(name ?? '') ?? []);
   /** Returns ProtoJSON, with a further property for each unknown field. */
   function read(payload: Buffer, { useProtoFieldName = false, budget, convert }: ReadOptions = {}): unknown {
     const [candidates, bytes] = splitPayload(root, payload);
@@ -66,9 +67,9 @@ export function protobufCodec(schema: string, imports: readonly NamedSchema[], m
         throw new TypeError(`The schema has several messages: ${names.join(', ')}. ${fix}`);
       }
       const type = registry.getMessage(name) as DescMessage;
-      const json = convertLeaves(registry, type, parseExactJson(text), withoutBigint) as JsonValue;
-      const bytes = toBinary(type, fromJson(type, json, { registry }));
-      return Buffer.concat([encodeIndexes(declared.get(name) ?? []), bytes]);
+      const parsed = parseExactJson(text);
+      const json = mayHaveUnsafeInteger(text) ? convertLeaves(registry, type, parsed, withoutBigint) : parsed;
+      return Buffer.concat([indexes, toBinary(type, fromJson(type, json as JsonValue, { registry }))]);
     },
   };
 }
