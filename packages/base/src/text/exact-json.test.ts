@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { SeededRandom } from '../world/random.ts';
 import { parseJsonAsWritten } from './exact-json.ts';
 
 const numbers = [
@@ -18,6 +19,18 @@ test.for(numbers)('%s keeps its spelling in every position', (number) => {
   for (const form of ['#', ' # ', '[#]', '[1,\n#\t,2]', '{"a" : # }', '{"at":"12:05,1]","b":[{"c":#}]}']) {
     const text = form.replace('#', number);
     expect(JSON.stringify(parseJsonAsWritten(text))).toBe(text.replaceAll(/\s/g, ''));
+  }
+});
+
+test('generated numbers keep their spelling', () => {
+  const random = new SeededRandom(1);
+  const digits = (count: number): string => Array.from({ length: count }, () => '000012599'[random.below(9)]).join('');
+  const sometimes = (text: string): string => (random.below(2) === 0 ? text : '');
+  for (let i = 0; i < 20_000; i++) {
+    const whole = random.below(3) === 0 ? '0' : `9${digits(random.below(18))}`;
+    const fraction = sometimes(`.${digits(1 + random.below(18))}`);
+    const text = `[${sometimes('-')}${whole}${fraction}${sometimes(sometimes('e-2'))}]`;
+    expect(JSON.stringify(parseJsonAsWritten(text))).toBe(text);
   }
 });
 

@@ -25,8 +25,13 @@ export function parseExactJson(text: string): unknown {
   });
 }
 
-/** Matches every number of a JSON text, and some parts of strings. */
-const numbers = /(?:^|[:,[])\s*(-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?=\s*(?:[,\]}]|$))/g;
+/** JavaScript spells a number as it was written, unless it is long, tiny or -0, or has an exponent or a trailing zero. */
+const unusualStart = String.raw`-0(?!\.)|-?(?:[\d.]{16}|0\.0{6}|[\d.]+[eE]|\d+\.\d*0(?!\d))`;
+/** Matches every such number of a JSON text, and some parts of strings. */
+const numbers = new RegExp(
+  String.raw`(?:^|[:,[])\s*(?=${unusualStart})(-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?=\s*(?:[,\]}]|$))`,
+  'g',
+);
 
 /**
  * Like `JSON.parse`, but a number becomes raw JSON if it is beyond the safe integers, or if `JSON.stringify` would
