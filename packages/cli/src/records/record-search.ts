@@ -40,6 +40,7 @@ export class RecordSearch {
     this.#decoder = decoder;
     this.#flags = flags;
     this.#filter = new RecordFilter(scheduler, { key: flags.withKey, text: flags.contains, where: flags.filter });
+    if (this.#filter.isFiltering) decoder.keepOriginals();
     this.#detector = new SchemaDetector(flags);
     this.#printsDecoded = process.stdout.isTTY && flags.raw !== true;
     if (this.#filter.isFiltering && (flags.group ?? flags.shareGroup) !== undefined) {

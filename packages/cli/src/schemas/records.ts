@@ -1,5 +1,6 @@
 /** Converts the keys and values of `tidelog produce` and `tidelog consume` between JSON text and registered schemas. */
 import { InvalidRecordError, topic, type Message, type PlainRecord, type Serde } from '@tidelog/client';
+import { andThen, type MaybePromise, type SerdeContext } from '@tidelog/client/serde';
 import { errorMessage } from '@tidelog/base';
 import { decodeText } from '@tidelog/base/text-file';
 import type { SchemaRegistryError } from '@tidelog/schemas';
@@ -64,20 +65,30 @@ export async function recordEncoder(name: string, flags: RecordSchemaFlags) {
     throw new Error('--schema-registry requires --value-schema or --key-schema');
   }
   let count = 0;
-  return async (record: PlainRecord): Promise<PlainRecord> => {
-    const encoded = { ...record };
-    count++;
-    for (const [part, serde] of serdes) {
-      const data = record[part];
-      if (data === undefined || data === null) continue;
+  const encoderOf = (part: Part): ((data: PlainRecord[Part]) => MaybePromise<PlainRecord[Part]>) => {
+    const serde = serdes.get(part);
+    const context = { topic: name, part };
+    const fail = (cause: unknown): never => {
+      throw new Error(`cannot encode the ${part} of record ${count}: ${errorMessage(cause)}`, { cause });
+    };
+    return (data) => {
+      if (serde === undefined || data === undefined || data === null) return data;
       try {
-        const text = typeof data === 'string' ? data : decodeText(data, 'it');
-        encoded[part] = await serde.serialize(text, { topic: name, part });
+        const encoded = serde.serialize(typeof data === 'string' ? data : decodeText(data, 'it'), context);
+        return encoded instanceof Promise ? encoded.catch(fail) : encoded;
       } catch (cause) {
-        throw new Error(`cannot encode the ${part} of record ${count}: ${errorMessage(cause)}`, { cause });
+        return fail(cause);
       }
-    }
-    return encoded;
+    };
+  };
+  const encodeKey = encoderOf('key');
+  const encodeValue = encoderOf('value');
+  // Only the first record waits for the registry.
+  return (record: PlainRecord): MaybePromise<PlainRecord> => {
+    count++;
+    return andThen(encodeKey(record.key), (key) =>
+      andThen(encodeValue(record.value), (value) => ({ ...record, key, value: value ?? null })),
+    );
   };
 }
 
@@ -93,7 +104,7 @@ export class RecordDecoder {
   readonly #skipsInvalid: boolean;
   /** The serde contexts, one per partition and part, whose current record is waiting for its schema. */
   readonly #waiting = new Set<object>();
-  readonly #originals = new WeakMap<Buffer, Buffer>();
+  #originals: WeakMap<Buffer, Buffer> | undefined;
   readonly #failure = Promise.withResolvers<Error>();
 
   static async create(flags: RecordSchemaFlags): Promise<RecordDecoder> {
@@ -133,31 +144,48 @@ export class RecordDecoder {
     return false;
   }
 
+  /** Must be called before any record is decoded, if `originalOf` is needed. */
+  keepOriginals(): void {
+    this.#originals ??= new WeakMap();
+  }
+
   /** Returns the stored bytes of a key or value, which this decoder may have replaced with JSON. */
   originalOf(data: Buffer | null): Buffer | null {
-    return data && (this.#originals.get(data) ?? data);
+    return data && (this.#originals?.get(data) ?? data);
   }
 
   #wrap(serde: Serde<string>): Serde<Decoded> {
     return {
       serialize: () => null,
-      deserialize: async (bytes, context) => {
-        this.#waiting.add(context);
-        let decoded: Decoded;
+      deserialize: (bytes, context) => {
+        const onDecoded = (text: string | null): Decoded => {
+          this.#waiting.delete(context);
+          const decoded = text === null ? null : Buffer.from(text);
+          if (bytes !== null && decoded !== null) this.#originals?.set(decoded, bytes);
+          return decoded;
+        };
+        const onFailed = (error: unknown): MaybePromise<Decoded> => this.#onFailed(error, context);
         try {
-          decoded = bytes && Buffer.from(await serde.deserialize(bytes, context));
-          if (bytes !== null && decoded !== null) this.#originals.set(decoded, bytes);
+          const text = bytes && serde.deserialize(bytes, context);
+          if (!(text instanceof Promise)) return onDecoded(text);
+          this.#waiting.add(context);
+          return text.then(onDecoded, onFailed);
         } catch (error) {
-          if (!(error instanceof InvalidRecordError)) {
-            const text = `cannot decode a ${context.part} of topic ${context.topic}: ${errorMessage(error)}`;
-            if (!(error as SchemaRegistryError).retriable) this.#failure.resolve(new Error(text));
-            throw error;
-          }
-          decoded = error;
+          return onFailed(error);
         }
-        this.#waiting.delete(context);
-        return decoded;
       },
     };
+  }
+
+  /** The consumer retries a rejection. */
+  #onFailed(error: unknown, context: SerdeContext): MaybePromise<Decoded> {
+    if (error instanceof InvalidRecordError) {
+      this.#waiting.delete(context);
+      return error;
+    }
+    this.#waiting.add(context);
+    const text = `cannot decode a ${context.part} of topic ${context.topic}: ${errorMessage(error)}`;
+    if (!(error as SchemaRegistryError).retriable) this.#failure.resolve(new Error(text));
+    return Promise.reject(error);
   }
 }
