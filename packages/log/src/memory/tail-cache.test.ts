@@ -3,7 +3,7 @@ import { batchesOf } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
 import type { ReadData } from '../core/outcomes.ts';
 import { TailCacheMemory } from './tail-cache-memory.ts';
-import { LogFixture } from '../testing/log-fixture.ts';
+import { batch, LogFixture } from '../testing/log-fixture.ts';
 
 const recordBytes = 10_000;
 
@@ -57,6 +57,27 @@ test('a log without readers is not cached until it is read again', async () => {
   await put(20);
   expect((await read(20)).fromMemory).toBe(true);
   expect((await read(19)).fromMemory).toBe(false);
+});
+
+test('a follower caches nothing until its first read, and leaves no gap in what it cached as the leader', async () => {
+  const fixture = await LogFixture.open();
+  const log = fixture.log();
+  const replicate = async (baseOffset: number): Promise<void> => {
+    fixture.append(log, batch(['x'], { baseOffset }), { origin: 'replication' });
+    await fixture.write();
+  };
+  const read = async (offset: number): Promise<ReadData> => {
+    const outcome = log.read({ offset, maxBytes: 1e6, minOneBatch: true, upTo: log.logEndOffset });
+    return (await fixture.world.run(Promise.resolve(outcome))) as ReadData;
+  };
+  await fixture.put(log, ['as the leader']);
+  await replicate(1);
+  await fixture.put(log, ['as the leader again']);
+  const first = await read(0);
+  expect(first.fromMemory).toBe(false);
+  expect(offsetsOf(first.records)).toEqual([0, 1, 2]);
+  await replicate(3);
+  expect(await read(3)).toMatchObject({ fromMemory: true, firstOffset: 3 });
 });
 
 test('large appends are cached without copying', () => {

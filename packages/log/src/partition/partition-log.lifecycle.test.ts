@@ -186,6 +186,9 @@ test('the tail cache does not return a batch at or above the read limit after an
     await fixture.write();
   };
   await replicate(0);
+  // A follower caches its appends only once it has had a reader.
+  await fixture.world.run(Promise.resolve(log.read({ offset: 0, maxBytes: 1, minOneBatch: true, upTo: 1 })));
+  await replicate(1);
   await replicate(10);
   const outcome = log.read({ offset: 5, maxBytes: 1e6, minOneBatch: true, upTo: 8 });
   expect(outcome).toMatchObject({ kind: 'data', records: { byteLength: 0 } });
