@@ -53,3 +53,19 @@ test('a schema without functions is synchronous, even if it is recursive, and no
     children: [{ id: 7, children: [] }],
   });
 });
+
+test('a generic recursive schema, whose getter creates a new schema at every level, is validated', () => {
+  let levels = 0;
+  const treeOf = (item: z.ZodType): z.ZodType => {
+    if (++levels > 5000) throw new Error('the schema is expanded endlessly');
+    return z.object({
+      item,
+      get children() {
+        return z.array(treeOf(item));
+      },
+    });
+  };
+  expect(isSynchronousZod(treeOf(z.string()))).toBe(false);
+  const value = { item: 'a', children: [{ item: 'b', children: [] }] };
+  expect(validatorOf(treeOf(z.string()))(value)).toEqual(value);
+});

@@ -14,12 +14,15 @@ const synchronous: ReadonlySet<unknown> = new Set(
   ].flatMap((names) => names.split(' ')),
 );
 
+/** A getter can create a new schema at every level, as in a generic tree. Such a schema has no end. */
+const partsMax = 2000;
+
 export function isSynchronousZod(schema: object): boolean {
   // A Set iterator also visits the parts that are added during the loop.
   const parts = new Set([schema as ZodPart]);
   for (const { _zod } of parts) {
     const { type, check } = _zod.def;
-    if (!synchronous.has(type ?? check)) return false;
+    if (parts.size > partsMax || !synchronous.has(type ?? check)) return false;
     // A default is data, and reading it could call a function that counts.
     for (const name of Object.keys(_zod.def).filter((one) => one !== 'defaultValue')) {
       const value: unknown = Reflect.get(_zod.def, name);
