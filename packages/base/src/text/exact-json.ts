@@ -25,7 +25,7 @@ export function parseExactJson(text: string): unknown {
   });
 }
 
-/** JavaScript spells a number as it was written, unless it is long, tiny or -0, or has an exponent or a trailing zero. */
+/** JavaScript spells a number as written, unless it is long, tiny or -0, or has an exponent or a trailing zero. */
 const unusualStart = String.raw`-0(?!\.)|-?(?:[\d.]{16}|0\.0{6}|[\d.]+[eE]|\d+\.\d*0(?!\d))`;
 /** Matches every such number of a JSON text, and some parts of strings. */
 const numbers = new RegExp(
