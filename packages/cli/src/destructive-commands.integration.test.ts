@@ -1,8 +1,9 @@
 /** Tests that a command which deletes or skips data affects exactly what it selects, also at the boundary values. */
-import { silentLogger } from '@tidelog/base';
-import { Kafka, UnrecoverableError, type Queue } from '@tidelog/client';
+import { Chunks, silentLogger } from '@tidelog/base';
+import { Kafka, routeTo, UnrecoverableError, type Queue } from '@tidelog/client';
+import { buildBatch, Produce } from '@tidelog/protocol';
 import { createCluster, type TestCluster } from '@tidelog/testing';
-import { writeFileSync } from 'node:fs';
+import { statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -14,7 +15,12 @@ let names = 0;
 
 beforeAll(async () => {
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-  const settings = { 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' };
+  const settings = {
+    'authorizer.class.name': authorizer,
+    'super.users': 'User:ANONYMOUS',
+    // This lets a test start a transaction that no coordinator knows about.
+    'transaction.partition.verification.enable': false,
+  };
   cluster = await createCluster({ storage: 'disk', settings });
   kafka = new Kafka({ brokers: cluster.bootstrap, logger: silentLogger });
 });
@@ -100,6 +106,69 @@ describe('topics delete-records', () => {
     const topic = await topicWith(2, 5);
     expect(await run(`topics delete-records ${topic} --before 3`)).toBe(1);
     expect(await startsOf(topic)).toEqual([0, 3]);
+  });
+});
+
+describe('topics accept-loss', () => {
+  /** Returns a topic whose partitions have three batches of one record each, and have lost these numbers of them. */
+  async function topicThatLost(...counts: readonly number[]): Promise<string> {
+    const topic = newName();
+    await kafka.admin.createTopics({ [topic]: { partitions: counts.length } });
+    for (const value of ['a', 'b', 'c']) {
+      const records = counts.map((_, partition) => ({ partition, value }));
+      await cluster.produce(topic, records);
+    }
+    await cluster.stop(1);
+    for (const [partition, count] of counts.entries()) {
+      const segment = join(cluster.directory, 'node-1', `${topic}-${partition}`, '00000000000000000000.log');
+      truncateSync(segment, (statSync(segment).size / 3) * (3 - count));
+    }
+    await cluster.restart(1);
+    return topic;
+  }
+
+  /** Returns the ranges of offsets that a partition has lost, or undefined if no loss needs to be accepted. */
+  async function unaccepted(partition: string): Promise<unknown> {
+    const args = ['topics', 'accept-loss', partition, '--dry-run', '--json', '--bootstrap-server', cluster.bootstrap];
+    try {
+      return (JSON.parse(await printed(...args)) as { losses: unknown }).losses;
+    } catch (error) {
+      if (!String(error).includes('found no lost records')) throw error;
+      return undefined;
+    }
+  }
+
+  test.for([
+    [1, ['a', 'b']],
+    [2, ['a']],
+    [3, []],
+  ] as const)('a partition that lost %i of three records keeps %j, and reuses no offset', async ([count, kept]) => {
+    const topic = await topicThatLost(count);
+    expect(await unaccepted(`${topic}:0`)).toEqual([{ from: 3 - count, to: 3 }]);
+    expect(await run(`topics accept-loss ${topic}:0`)).toBe(0);
+    await cluster.produce(topic, [{ value: 'new' }]);
+    const expected = [...kept.map((value, offset) => ({ offset, value })), { offset: 3, value: 'new' }];
+    expect(await cluster.records(topic)).toMatchObject(expected);
+  });
+
+  test('accepts the loss of exactly one partition', async () => {
+    const topic = await topicThatLost(1, 2, 0);
+    const losses = () => Array.fromAsync([0, 1, 2], (partition) => unaccepted(`${topic}:${partition}`));
+    const before = [[{ from: 2, to: 3 }], [{ from: 1, to: 3 }], undefined];
+    for (const [selection, error] of [
+      [topic, 'expected <topic>:<partition>'],
+      [`${topic}:0,1`, 'expected <topic>:<partition>'],
+      [`${topic}:0 ${topic}:1`, 'too many arguments'],
+      [`${topic}:-1`, 'invalid topic'],
+      [`${topic}:2 --force`, 'found no lost records'],
+      [`${topic}:3`, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ] as const) {
+      await expect(run(`topics accept-loss ${selection}`)).rejects.toThrow(error);
+    }
+    await run(`topics accept-loss ${topic}:0 --dry-run --force`);
+    expect(await losses()).toEqual(before);
+    await run(`topics accept-loss ${topic}:1`);
+    await expect.poll(losses).toEqual([before[0], undefined, undefined]);
   });
 });
 
@@ -192,6 +261,128 @@ test('security acls delete leaves the ACLs that differ in one field', async () =
   await expect.poll(count).toBe(others.length + 1);
   await run(`security acls delete ${acl}`);
   await expect.poll(count).toBe(others.length);
+});
+
+describe('transactions', () => {
+  /** Returns the first offsets of the open transactions in each of the topic's two partitions. */
+  async function openIn(topic: string): Promise<number[][]> {
+    const partitions = Object.values((await kafka.admin.describeProducers({ [topic]: [0, 1] }))[topic] ?? {});
+    return partitions.map((all) =>
+      all.flatMap(({ openSinceOffset }) => openSinceOffset ?? []).toSorted((a, b) => a - b),
+    );
+  }
+
+  /**
+   * Returns a topic with two hanging transactions in both of its partitions. One has the offsets 0 and 1, and the other
+   * has 2 and 3. Offset 4 is from a producer without a transaction.
+   */
+  async function topicWithHanging(): Promise<string> {
+    const topic = await topicWith(0, 0);
+    for (const producerId of [4711, 4712]) {
+      const record = { key: null, value: Buffer.from(String(producerId)), timestamp: Date.now() };
+      const producer = { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+      const batch = () => Chunks.of(buildBatch({ ...producer, records: [record, record] }));
+      const topicData = [{ name: topic, partitionData: [0, 1].map((index) => ({ index, records: batch() })) }];
+      const request = { transactionalId: 'gone', acks: -1, timeoutMs: 30_000, topicData };
+      await kafka.cluster.request(routeTo.leader(topic, 0), Produce, request, { maxVersion: 11 });
+    }
+    await kafka.producer().send(
+      topic,
+      [0, 1].map((partition) => ({ partition, value: 'plain' })),
+    );
+    return topic;
+  }
+
+  const both = [0, 2];
+
+  test.for([
+    [0, 0, [[2], both]],
+    [0, 2, [[0], both]],
+    [1, 0, [both, [2]]],
+  ] as const)('abort in partition %i at offset %i ends only that transaction', async ([partition, start, open]) => {
+    const topic = await topicWithHanging();
+    expect(await run(`transactions abort ${topic} --partition ${partition} --start-offset ${start}`)).toBe(0);
+    expect(await openIn(topic)).toEqual(open);
+  });
+
+  test.for([
+    ['--partition 0 --start-offset -1', 'no open transaction starts'],
+    ['--partition 0 --start-offset 1', 'no open transaction starts'],
+    ['--partition 0 --start-offset 4', 'no open transaction starts'],
+    ['--partition 0 --start-offset=', 'Expected a whole number'],
+    ['--partition 0 --start-offset 0,2', 'Expected a whole number'],
+    ['--partition 0,1 --start-offset 0', 'Expected a whole number'],
+    ['--partition -1 --start-offset 0', 'has no partition -1'],
+    ['--partition 2 --start-offset 0', 'has no partition 2'],
+    ['--start-offset 0', 'specify a partition'],
+  ] as const)('abort %s ends nothing', async ([selection, error]) => {
+    const topic = await topicWithHanging();
+    await expect(run(`transactions abort ${topic} ${selection}`)).rejects.toThrow(error);
+    expect(await openIn(topic)).toEqual([both, both]);
+  });
+
+  test('abort and commit apply to one producer in one partition', async () => {
+    const topic = await topicWithHanging();
+    for (const [outcome, partition, start] of [
+      ['abort', 0, 0],
+      ['commit', 0, 2],
+      ['commit', 1, 0],
+      ['abort', 1, 2],
+    ] as const) {
+      await run(`transactions ${outcome} ${topic} --partition ${partition} --start-offset ${start}`);
+    }
+    const values = (await cluster.records(topic)).map(({ value }) => value);
+    expect(values).toEqual(['4712', '4712', 'plain', '4711', '4711', 'plain']);
+  });
+
+  /**
+   * Runs `action` while each ID has an open transaction in both partitions of a topic, and then commits them all.
+   * Returns the IDs whose records were committed, for each partition.
+   */
+  async function committedAfter(ids: readonly string[], action: () => Promise<unknown>): Promise<unknown[]> {
+    const topic = await topicWith(0, 0);
+    const acted = Promise.withResolvers<void>();
+    const transactions = Promise.allSettled(
+      ids.map((transactionalId) =>
+        kafka.producer({ transactionalId }).transaction(async (transaction) => {
+          await transaction.send(
+            topic,
+            [0, 1].map((partition) => ({ partition, value: transactionalId })),
+          );
+          await acted.promise;
+        }),
+      ),
+    );
+    const openCounts = async (): Promise<number[]> => (await openIn(topic)).map(({ length }) => length);
+    await expect.poll(openCounts).toEqual([ids.length, ids.length]);
+    await action().finally(acted.resolve);
+    await transactions;
+    await expect.poll(openCounts).toEqual([0, 0]);
+    const records = await cluster.records(topic);
+    return [0, 1].map((index) => new Set(records.flatMap((one) => (one.partition === index ? one.value : []))));
+  }
+
+  const inBoth = (...ids: readonly string[]): Set<string>[] => [new Set(ids), new Set(ids)];
+
+  test('force-terminate aborts in all partitions, and leaves the transactions with similar IDs', async () => {
+    const similar = ['pay.10', 'pay-1', 'old-pay.1'];
+    const terminate = () => run('transactions force-terminate pay.1');
+    expect(await committedAfter(['pay.1', ...similar], terminate)).toEqual(inBoth(...similar));
+  });
+
+  test('force-terminate of two IDs or of a pattern aborts nothing', async () => {
+    const committed = await committedAfter(['tax-1', 'tax-2'], async () => {
+      await expect(run('transactions force-terminate tax-1 tax-2')).rejects.toThrow('too many arguments');
+      await expect(run('transactions force-terminate tax-1 --transactional-id tax-2')).rejects.toThrow('conflicting');
+      await expect(run('transactions force-terminate tax-.*')).rejects.toThrow('TRANSACTIONAL_ID_NOT_FOUND');
+    });
+    expect(committed).toEqual(inBoth('tax-1', 'tax-2'));
+  });
+
+  test('fencing several producers at once aborts the transaction of each, and no other', async () => {
+    const fence = () => kafka.admin.fenceProducers(['ship-1', 'ship-3']);
+    expect(await committedAfter(['ship-1', 'ship-2', 'ship-3'], fence)).toEqual(inBoth('ship-2'));
+  });
 });
 
 describe('queues', () => {
