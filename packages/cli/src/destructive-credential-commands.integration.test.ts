@@ -78,7 +78,7 @@ describe('security users delete', () => {
     const user = `${newName()}.a`;
     const similar = [`${user}b`, `old-${user}`, user.slice(0, -1), user.replace('.', '-'), user.toUpperCase()];
     const remains = await createUsers(user, ...similar);
-    await run('users', 'delete', user);
+    expect(await run('users', 'delete', user)).toContain('its delegation tokens and closes its connections');
     await expect.poll(remains).toEqual([gone, ...similar.map(() => intact)]);
   });
 

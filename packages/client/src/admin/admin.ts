@@ -701,7 +701,9 @@ export class Admin {
 
   /**
    * Sets the SCRAM password of users, or with `null` deletes all SCRAM credentials of a user. The client salts each
-   * password and never sends it in plain text. Connections that are already authenticated stay open.
+   * password and never sends it in plain text. Tidelog closes a deleted user's connections and removes its delegation
+   * tokens, and closes the connections with a replaced password after `sasl.password.change.grace.ms`. On Apache Kafka,
+   * they stay open.
    *
    * @throws {ItemsFailedError} `UNACCEPTABLE_CREDENTIAL`, or `RESOURCE_NOT_FOUND` when deleting an unknown user, by
    * user.

@@ -42,7 +42,8 @@ export function addUsers(security: Command): void {
       await checkNotNodeUser(cluster, user, 'delete');
       await admin.alterUserScramCredentials({ [user]: null });
     });
-    printDone(`Deleted the SCRAM credentials of ${user}. Existing connections stay open.`, flags);
+    const effect = 'A Tidelog cluster also removes its delegation tokens and closes its connections';
+    printDone(`Deleted the SCRAM credentials of ${user}. ${effect}.`, flags);
   });
 }
 

@@ -96,7 +96,10 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
                     command: `tidelog security users delete ${shellArgument(user, '--')}`,
                   })}
                 >
-                  <p>The user can no longer authenticate with SCRAM. Its open connections and its ACLs remain.</p>
+                  <p>
+                    The user can no longer authenticate with SCRAM. Its connections close, and its delegation tokens are
+                    removed. Its ACLs remain.
+                  </p>
                 </ActionDialog>
               </td>
             </tr>
