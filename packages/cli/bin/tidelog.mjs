@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import process, { env, version, versions } from 'node:process';
 
-const oldestNode = '26.4';
+const oldestNode = '26.15';
 
 rejectOtherRuntimes();
 rejectOldNode();

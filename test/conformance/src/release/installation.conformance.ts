@@ -123,6 +123,6 @@ test('the libraries work on their oldest Node.js', requireTools('npm-11', 'oldes
 
 test('on an older Node.js, an npm script prints one sentence', requireTools('oldest-node'), async () => {
   const started = promisify(execFile)(toolPath('oldest-node'), [join(root, 'scripts/run.mjs'), 'start']);
-  const stderr = 'Tidelog requires Node.js 26.4 or later, but the current version is v22.15.0.\n';
+  const stderr = 'Tidelog requires Node.js 26.15 or later, but the current version is v22.15.0.\n';
   await expect(started).rejects.toMatchObject({ code: 1, stdout: '', stderr });
 });
