@@ -274,7 +274,7 @@ describe.for(['bun', 'deno'] as const)('on %s', (runtime) => {
 
   test('the tidelog command reports that it requires Node.js', options, async () => {
     const started = runFile(runtime, join(project, 'node_modules/tidelog/bin/tidelog.mjs'), { args: ['--version'] });
-    await expect(started).rejects.toThrow(/tidelog requires Node.js 26.4 or later, but it was started with/);
+    await expect(started).rejects.toThrow(/tidelog requires Node.js 26.15 or later, but it was started with/);
   });
 });
 
