@@ -91,6 +91,7 @@ test('of two instances, only one publishes at a time, and the other takes over w
   await stack.disposeAsync();
   await order(second.url, 'o-3');
   const published = await cluster.waitForRecords(orders, { count: 3 });
+  expect(published.map(({ value }) => value)).toContainEqual({ id: 'o-3', item: 'pizza' });
   expect(published.map(({ value }) => value.id).toSorted()).toEqual(['o-1', 'o-2', 'o-3']);
 });
 
