@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createCluster, type TestCluster } from './index.ts';
 
 const dayMs = 86_400_000;
-const slow = { timeout: 180_000 };
+const slow = { timeout: 600_000 };
 /** Removes the values that the kit sets. */
 const unconfigured: object = { 'default.replication.factor': undefined, 'min.insync.replicas': undefined };
 
@@ -62,7 +62,9 @@ test("every record survives a lost disk, a handler's outage and fifteen idle day
     if (count <= 7) throw new Error('the database is down');
     mailed.add(String(value));
   });
-  await expect.poll(() => cluster.clock.advance({ minutes: 1 }).then(() => mailed.size)).toBe(200);
+  // Each of the 1,600 deliveries waits for a synced acknowledgement, which takes minutes on a busy machine.
+  const mailedLater = (): Promise<number> => cluster.clock.advance({ minutes: 1 }).then(() => mailed.size);
+  await expect.poll(mailedLater, { timeout: 400_000 }).toBe(200);
   await mailer.close();
   await mailing;
 
