@@ -1,6 +1,6 @@
 /** The record types that applications pass to the producer, and their validation. */
 import type { HeadersInput } from '../message-headers.ts';
-import { serializeWith, type SerdeContext } from '../serde/serde.ts';
+import { encodableText, serializeWith, type SerdeContext } from '../serde/serde.ts';
 import type { TypedTopic } from '../serde/topic.ts';
 import { adoptThenable } from '../thenable.ts';
 import type { AtomicPart } from './core/batch.ts';
@@ -89,8 +89,9 @@ export function checkTimestamp(timestamp: number): void {
   );
 }
 
-function plainBytes(part: string, value: unknown): Bytes {
-  if (value === null || typeof value === 'string' || value instanceof Uint8Array) return value;
+function plainBytes(part: SerdeContext['part'], value: unknown): Bytes {
+  if (typeof value === 'string') return encodableText(part, value);
+  if (value === null || value instanceof Uint8Array) return value;
   if (value === undefined && part === 'key') return null;
   const hint = `use a typed topic: topic('name', { ${part}: json() })`;
   throw new TypeError(

@@ -73,7 +73,7 @@ export function writeFitted<T>(
   value: unknown,
   reader: JsonReader<T>,
   schema: SchemaNode,
-  options: ExactJsonOptions,
+  options: ExactJsonOptions & { readonly hasTransform: boolean },
 ): MaybePromise<string> {
   let first: MaybePromise<Written<T>>;
   try {
@@ -85,7 +85,8 @@ export function writeFitted<T>(
     return writeFitted(declared, reader, schema, options);
   }
   return andThen(first, ({ text, read }) => {
-    if (hasSameFields(value, read)) return text;
+    // A transform can output a field with the name of one that the schema has removed.
+    if (!options.hasTransform && hasSameFields(value, read)) return text;
     // The caller may have changed its value while an asynchronous schema ran.
     const sent = first instanceof Promise ? revive(parseExactJson(text), schema, 'number') : value;
     const writeDeclared = (): MaybePromise<string> =>

@@ -192,6 +192,7 @@ test.for<[string, StandardSchema<unknown>, unknown, unknown]>([
   ['a transform of a field', z.object({ name: z.string().transform((name) => `${name}!`) }), row, { name: 'ann' }],
   ['a transform that renames', user.transform(({ name }) => ({ login: name })), row, { name: 'ann' }],
   ['a transform that generates', user.transform(withStamp), row, { name: 'ann' }],
+  ['a transform that outputs it', user.transform((one) => ({ ...one, passwordHash: '' })), row, { name: 'ann' }],
   ['a preprocessing step', z.preprocess((value) => value, user), row, { name: 'ann' }],
   ['a loose object', user.loose(), row, row],
   ['an intersection with a loose object', user.and(z.looseObject({})), row, row],

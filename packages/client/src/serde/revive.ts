@@ -34,6 +34,11 @@ export function declaresRevived(root: SchemaNode): boolean {
   return ['int64', dateFormat].some((format) => text.includes(`${format}"`));
 }
 
+/** Returns true if a schema has a transform anywhere. */
+export function declaresTransform(root: SchemaNode): boolean {
+  return stringifyExactJson(root).includes('"isTransformed":true');
+}
+
 /**
  * Makes an integer a `bigint` where the schema has the format `int64` or `uint64`, and a `number` where it has the type
  * `number`. Makes a timestamp a `Date` where the schema has `dateFormat` and allows no string.

@@ -5,7 +5,7 @@ import { adoptThenable, andThen, type MaybePromise } from '../thenable.ts';
 import { InvalidRecordError } from './invalid-record.ts';
 import { jsonReader, parseJson } from './json-reader.ts';
 import { stringifyKey, writeChecked, writeFitted } from './json-writer.ts';
-import { declaresRevived } from './revive.ts';
+import { declaresRevived, declaresTransform } from './revive.ts';
 import { inputSchemaOf, isStandardSchema, validatorOf, type StandardSchema } from './standard-schema.ts';
 
 /** Tells a serde what it is processing, for example to derive a schema registry subject. */
@@ -53,9 +53,12 @@ export const string: Serde<string> = ofText(checkedString, (text) => text);
 
 function checkedString(value: string, { part }: SerdeContext): string | Buffer {
   // A JavaScript caller can pass anything. This copies bytes, and throws for null or a number.
-  if (typeof value !== 'string') return Buffer.from(value);
-  // A key must keep its bytes.
-  if (part === 'key' || value.isWellFormed()) return value;
+  return typeof value === 'string' ? encodableText(part, value) : Buffer.from(value);
+}
+
+/** Returns the text, or throws if UTF-8 would change it. A key is not checked, because it must keep its bytes. */
+export function encodableText(part: SerdeContext['part'], text: string): string {
+  if (part === 'key' || text.isWellFormed()) return text;
   throw new TypeError('Invalid value: UTF-8 cannot encode a lone surrogate. To replace it, call toWellFormed()');
 }
 
@@ -113,7 +116,7 @@ function jsonCodecOf<T>(validator: StandardSchema<T, unknown> | ((value: unknown
   const isSchema = isStandardSchema(validator);
   const schema = isSchema ? inputSchemaOf(validator) : {};
   const parse = jsonReader(isSchema ? validatorOf(validator) : (value) => adoptThenable(validator(value)), schema);
-  const options = { usesBigintToJson: !declaresRevived(schema) };
+  const options = { usesBigintToJson: !declaresRevived(schema), hasTransform: declaresTransform(schema) };
   const format: TextFormat<T> = (value, { part }) => {
     if (part === 'key') {
       const text = stringifyKey(value);

@@ -77,6 +77,14 @@ test('uses a custom socketFactory and compresses transactional sends', async () 
   await producer.disconnect();
 });
 
+test('half of an emoji is replaced, as in kafkajs', async () => {
+  const producer = kafka.producer();
+  await producer.connect();
+  await producer.send({ topic: 'emoji', messages: [{ value: 'a🍕'.slice(0, 2) }] });
+  await producer.disconnect();
+  expect(await servers.records('emoji')).toMatchObject([{ value: 'a\ufffd' }]);
+});
+
 test('errors have the same classes and properties as in kafkajs', async () => {
   const producer = kafka.producer({ retry: { retries: 0 }, allowAutoTopicCreation: false });
   await expect(producer.send({ topic: 'none', messages: [] })).rejects.toThrow('The producer is disconnected');

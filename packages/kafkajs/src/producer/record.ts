@@ -154,7 +154,8 @@ function recordOf(message: Message, partition: number, atomic: PlainRecord['atom
   }
   return {
     key: bytesOf('key', key),
-    value: bytesOf('value', value),
+    // kafkajs replaces a lone surrogate, which the client would reject.
+    value: typeof value === 'string' ? value.toWellFormed() : bytesOf('value', value),
     headers: headers === undefined || headers === null ? undefined : headerPairs(headers),
     timestamp,
     partition,
