@@ -120,7 +120,10 @@ async function consume(names: readonly string[], flags: ConsumeFlags): Promise<v
   search.printGaps();
 }
 
-/** Yields the undecoded records that `tidelog consume <topic> --exit` would print with these options. */
+/**
+ * Yields the undecoded records that `tidelog consume <topic> --exit` would print with these options. Throws at the end
+ * if a schema was unavailable, because a replay that continues later would skip the matches that are missing now.
+ */
 export async function* findRecords(kafka: Kafka, topic: string, given: ConsumeFlags): AsyncGenerator<Message> {
   const flags = { ...given, exit: true };
   const decoder = await RecordDecoder.create(flags);
@@ -132,6 +135,7 @@ export async function* findRecords(kafka: Kafka, topic: string, given: ConsumeFl
       if (decoder.check(message) && (await search.select(message)) !== undefined) yield message;
     }
   }
+  search.requireSchemas();
   search.printGaps();
 }
 

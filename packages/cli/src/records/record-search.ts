@@ -85,6 +85,16 @@ export class RecordSearch {
     };
   }
 
+  /** Throws if a later search could find more of the same records, because this one could not load a schema. */
+  requireSchemas(): void {
+    const { lookupError } = this.#detector;
+    if (this.#unchecked === 0 || lookupError === undefined) return;
+    throw new Error(
+      `the filter cannot check ${counted(this.#unchecked, 'record')}: ${lookupError}. ` +
+        'Retry when the schema registry is available, or add --raw to filter the bytes',
+    );
+  }
+
   printGaps(): void {
     if (this.#unchecked === 0) return;
     const records = counted(this.#unchecked, 'record');

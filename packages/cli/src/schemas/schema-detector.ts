@@ -22,9 +22,15 @@ export class SchemaDetector {
   #failedLookups = 0;
   #isUnavailable = false;
   #hasWarned = false;
+  #lookupError: string | undefined;
 
   constructor(flags: RegistryFlags) {
     this.#flags = { ...flags, timeout: String(Math.min(Number(flags.timeout), maxTimeoutMs)) };
+  }
+
+  /** The first failure to load a schema that the registry may have. */
+  get lookupError(): string | undefined {
+    return this.#lookupError;
   }
 
   /** Returns undefined if the bytes are not in Confluent's wire format, or if the registry has no such schema. */
@@ -60,6 +66,7 @@ export class SchemaDetector {
     this.#failedLookups++;
     if (errorCode === notFound.schema) return () => undefined;
     this.#isUnavailable = retriable === true;
+    this.#lookupError ??= errorMessage(error);
     const failure = this.#warn(id, error);
     return () => failure;
   }

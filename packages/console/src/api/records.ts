@@ -88,6 +88,7 @@ export const RecordPage = Type.Object({
   }),
   searched: count('The number of records scanned'),
   unreadable: count('The number of scanned records that were too large or could not be decoded for the filter'),
+  registryOutage: Type.Optional(Type.String({ description: 'Set if some of those wait for the schema registry' })),
   total: count('The number of offsets that the query selects'),
   remaining: count('The number of offsets that remain to be scanned in the available partitions'),
   uncommitted: count('The number of offsets after the last stable offset, which read_committed excludes'),

@@ -5,7 +5,7 @@
 import { errorMessage } from '@tidelog/base';
 import type { RegistryResponse } from '@tidelog/registry';
 import { RequestError } from '../api/request-error.ts';
-import { messageOf, type Schema } from './core/decoding.ts';
+import { messageOf, type DecodingFailure, type Schema } from './core/decoding.ts';
 
 export interface SchemaRegistryOptions {
   /** The base URL, without credentials. */
@@ -18,7 +18,7 @@ export interface SchemaRegistryOptions {
 type BuiltInRegistry = (url: string, body?: string) => Promise<RegistryResponse>;
 
 /** A schema, or the reason why it is unavailable. */
-export type SchemaLookup = Schema | { readonly error: string };
+export type SchemaLookup = Schema | DecodingFailure;
 
 interface RegisteredSchema {
   readonly schema: string;
@@ -138,7 +138,7 @@ export class SchemaRegistry {
 
   #failure(id: number, error: unknown): SchemaLookup {
     if (error instanceof RequestError) return { error: `Cannot load schema ${id}: ${error.message}` };
-    this.#outage = { error: this.#outageText(error) };
+    this.#outage = { error: this.#outageText(error), isOutage: true };
     this.#periodEndsAt = performance.now() + periodMs;
     return this.#outage;
   }

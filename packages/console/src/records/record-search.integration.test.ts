@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { Kafka } from '@tidelog/client';
 import { createNodeWorld, Scheduler, SeededRandom } from '@tidelog/base';
 import { gapBatches, sparseBatch } from '@tidelog/protocol/testing';
@@ -7,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RecordPage, RecordView } from '../api/records.ts';
 import { DecoderThread } from '../decoders/decoder-thread.ts';
 import { RecordDecoder } from '../decoders/record-decoder.ts';
+import { SchemaRegistry } from '../decoders/schema-registry.ts';
 import { corruptFirstSegment } from '../testing/corruption.ts';
 import { readRecords } from './record-search.ts';
 import type { RecordsRequest } from './search-ranges.ts';
@@ -256,3 +260,26 @@ test('an end offset or an end time excludes the later records from every page', 
   expect(await texts({ offset: 3, endOffset: 1 })).toEqual([]);
   expect(await texts({ endTime: 1500 })).toEqual(['1', '0']);
 });
+
+test.for([
+  [503, true],
+  [404, false],
+] as const)(
+  'a filtered page tells an outage of the registry from an unknown schema: %i',
+  async ([status, isOutage]) => {
+    const topic = `registry-${status}`;
+    await servers.createTopics({ [topic]: {} });
+    await servers.produce(topic, [{ value: Buffer.of(0, 0, 0, 0, 1, 2) }, { value: 'needle' }]);
+    await using server = createServer((_, response) => void response.writeHead(status).end('{"error_code":40403}'));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const registry = new SchemaRegistry({ url, authorization: undefined });
+    const withRegistry = new RecordDecoder(Scheduler.of(createNodeWorld()), new DecoderThread(), registry);
+    const page = await readRecords(
+      { kafka, decoder: withRegistry, scanMs: Infinity },
+      { topic, text: 'needle', limit: 50 },
+    );
+    expect(page).toMatchObject({ records: [{ offset: 1 }], unreadable: 1 });
+    expect(page.registryOutage !== undefined).toBe(isOutage);
+  },
+);

@@ -89,6 +89,7 @@ class RecordSearch {
   readonly #errors = new Map<number, string>();
   #searched = 0;
   #unreadable = 0;
+  #registryOutage: string | undefined;
 
   constructor(context: SearchContext, request: RecordsRequest, selector: RecordSelector, selected: SearchRanges) {
     const { from = 'newest', offset, time, limit } = request;
@@ -149,6 +150,7 @@ class RecordSearch {
       records: this.#page.records,
       searched: this.#searched,
       unreadable: this.#unreadable,
+      registryOutage: this.#registryOutage,
       total,
       remaining,
       uncommitted,
@@ -166,9 +168,11 @@ class RecordSearch {
     const { records, edge } = await reader.read(this.#page.rangeOf(partition));
     for await (const group of records) {
       for (const slice of slicesOf(group)) {
-        const { matches, checked, unreadable } = await this.#selector.select(partition, slice, this.#request.limit);
+        const selection = await this.#selector.select(partition, slice, this.#request.limit);
+        const { matches, checked, unreadable } = selection;
         this.#searched += checked;
         this.#unreadable += unreadable;
+        this.#registryOutage ??= selection.registryOutage;
         const last = slice[checked - 1];
         if (last !== undefined) this.#page.add(partition, matches, last);
         if (checked < slice.length || !this.#page.wants(partition) || this.#isOver()) return;

@@ -3,6 +3,7 @@ import type { Scheduler } from '@tidelog/base';
 import { RecordFilter } from '@tidelog/operations';
 import type { Record as LogRecord } from '@tidelog/protocol';
 import type { LiveQuery, RecordView } from '../api/records.ts';
+import type { Decoding } from '../decoders/core/decoding.ts';
 import type { RecordDecoder } from '../decoders/record-decoder.ts';
 import { recordView } from './record-view.ts';
 
@@ -12,6 +13,8 @@ export interface Selection {
   readonly checked: number;
   /** The number of records that did not match, but that the filter could not check completely. */
   readonly unreadable: number;
+  /** The error of the schema registry, if its outage is the reason for some of those. */
+  readonly registryOutage: string | undefined;
 }
 
 /** The limits of one call to `select`, which bound the memory of the decoded records. */
@@ -60,14 +63,21 @@ export class RecordSelector {
     const matches: RecordView[] = [];
     let checked = 0;
     let unreadable = 0;
+    let registryOutage: string | undefined;
     for (const record of wanted) {
       if (matches.length === limit) break;
       if (this.#scheduler.mustYield) await this.#scheduler.yield();
       const decoded = decodings[checked++] ?? {};
       const verdict = await this.#filter.check(record, decoded);
       if (verdict === 'matched') matches.push(recordView(partition, record, decoded));
-      if (verdict === 'unknown') unreadable++;
+      if (verdict !== 'unknown') continue;
+      unreadable++;
+      registryOutage ??= outageOf(decoded.key) ?? outageOf(decoded.value);
     }
-    return { matches, checked, unreadable };
+    return { matches, checked, unreadable, registryOutage };
   }
+}
+
+function outageOf(decoding: Decoding | undefined): string | undefined {
+  return decoding !== undefined && 'error' in decoding && decoding.isOutage === true ? decoding.error : undefined;
 }

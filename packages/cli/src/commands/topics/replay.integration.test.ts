@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { Kafka } from '@tidelog/client';
 import { silentLogger } from '@tidelog/base';
@@ -97,6 +100,18 @@ test('a replay stops before a rejected record, and then continues, skips it or s
     /copied or skipped 100 of them.*rejects record 0@100.*Replayed 249 of 250.*includes 100 .*Skipped 1/s,
   );
   expect(await read('table')).toHaveLength(100 + 249);
+});
+
+test('a filtered replay copies nothing during an outage of the registry, unless it reads the bytes', async () => {
+  await using registry = createServer((_, response) => void response.writeHead(503).end());
+  await once(registry.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(registry.address() as AddressInfo).port}`;
+  await kafka.admin.createTopics({ encoded: {}, found: {} });
+  await kafka.producer().send('encoded', [{ value: Buffer.of(0, 0, 0, 0, 1, 2) }, { value: 'needle' }]);
+  const command = `topics replay encoded --to found --yes --contains needle --schema-registry ${url}`;
+  await expect(run(command)).rejects.toThrow(/the filter cannot check 1 record.*add --raw/s);
+  expect(await read('found')).toEqual([]);
+  expect(await run(`${command} --raw`)).toContain('Replayed 1 of 1');
 });
 
 test('a replay copies only the records between --from and --until', async () => {

@@ -4,7 +4,13 @@ import type { Decoded } from '../../api/records.ts';
 /** The maximum size of a key or value that is decoded. */
 export const maxDecodedBytes = 1024 * 1024;
 
-export type Decoding = Decoded | { readonly error: string };
+export interface DecodingFailure {
+  readonly error: string;
+  /** True if the schema registry is unavailable, so that the same bytes may be decoded later. */
+  readonly isOutage?: boolean;
+}
+
+export type Decoding = Decoded | DecodingFailure;
 
 /** A part is undefined if no decoder applies to it. */
 export interface DecodedRecord {

@@ -184,7 +184,10 @@ function replayableOf(record: RecordView): SelectedRecord[] {
   return [{ ...letterOf(record), isLetter, partition, offset, id: `${partition}@${offset}`, preview: lineOf(value) }];
 }
 
-/** Yields every page of a search. Throws if a partition is unavailable, because the selection would be incomplete. */
+/**
+ * Yields every page of a search. Throws if a partition or the schema registry is unavailable. The selection would be
+ * incomplete, and a later attempt would continue after the records that it lacks.
+ */
 async function* searchAll(topic: string, query: SearchQuery, signal: AbortSignal): AsyncGenerator<RecordPage> {
   let cursor: string | undefined;
   do {
@@ -196,6 +199,8 @@ async function* searchAll(topic: string, query: SearchQuery, signal: AbortSignal
       const detail = `Cannot read partition ${failure.partition}: ${failure.error}. ${fix}.`;
       throw new ProblemError({ title: 'LEADER_NOT_AVAILABLE', status: 503, detail });
     }
+    if (page.registryOutage !== undefined)
+      throw new ProblemError({ title: 'SCHEMA_REGISTRY_UNAVAILABLE', status: 503, detail: page.registryOutage });
     yield page;
     cursor = page.cursor;
   } while (cursor !== undefined);
