@@ -72,8 +72,8 @@ test.each([
   [1, 'denied access', 'Bearer wrong'],
 ])('reports why schema %i cannot be loaded: %s', async (id, error, authorization) => {
   const results = await open(authorization).decode('orders', [{ key: null, value: framed(id) }]);
-  const isOutage = error === 'unavailable' ? true : undefined;
-  expect(results).toEqual([{ value: { error: expect.stringContaining(error), isOutage } }]);
+  const isTemporary = ['unavailable', 'denied access'].includes(error) ? true : undefined;
+  expect(results).toEqual([{ value: { error: expect.stringContaining(error), isTemporary } }]);
   expect(requests).toHaveLength(1);
 });
 
@@ -81,7 +81,7 @@ test('reports an outage of the built-in registry as an outage', async () => {
   const body = JSON.stringify({ error_code: 50301, message: 'no leader' });
   const builtIn = new SchemaRegistry(() => Promise.resolve({ status: 503, body }));
   const error = 'The schema registry is unavailable (no leader). Retry later';
-  expect(await builtIn.lookUp(1)).toEqual({ error, isOutage: true });
+  expect(await builtIn.lookUp(1)).toEqual({ error, isTemporary: true });
   await expect(builtIn.read('subjects')).rejects.toMatchObject({ statusCode: 503, message: error });
 });
 

@@ -55,6 +55,13 @@ function rejection(status: number, message: string): RequestError {
   return new RequestError(status, status === 404 ? 'SCHEMA_NOT_FOUND' : 'SCHEMA_UNREADABLE', message);
 }
 
+/** These say that the schema does not exist or cannot be used. Any other failure, such as denied access, can end. */
+const schemaErrorStatuses: ReadonlySet<number> = new Set([404, 422]);
+
+function temporary(error: string): DecodingFailure {
+  return { error, isTemporary: true };
+}
+
 function startDownload(): Download {
   return { signal: AbortSignal.timeout(timeoutMs), seen: new Set(), references: [], bytes: 0 };
 }
@@ -124,7 +131,7 @@ export class SchemaRegistry {
     const known = this.#schemas.get(id) ?? this.#lookups.get(id) ?? this.#outage;
     if (known !== undefined) return await known;
     if (this.#lookups.size >= maxLookupsPerPeriod) {
-      return { error: `Schema ${id} was not requested, because the records have too many schema IDs. Retry later` };
+      return temporary(`Schema ${id} was not requested, because the records have too many schema IDs. Retry later`);
     }
     const lookup = this.#load(id).catch((cause: unknown) => this.#failure(id, cause));
     this.#lookups.set(id, lookup);
@@ -137,8 +144,11 @@ export class SchemaRegistry {
   }
 
   #failure(id: number, error: unknown): SchemaLookup {
-    if (error instanceof RequestError) return { error: `Cannot load schema ${id}: ${error.message}` };
-    this.#outage = { error: this.#outageText(error), isOutage: true };
+    if (error instanceof RequestError) {
+      const text = `Cannot load schema ${id}: ${error.message}`;
+      return schemaErrorStatuses.has(error.statusCode) ? { error: text } : temporary(text);
+    }
+    this.#outage = temporary(this.#outageText(error));
     this.#periodEndsAt = performance.now() + periodMs;
     return this.#outage;
   }
@@ -167,7 +177,7 @@ export class SchemaRegistry {
     this.#cachedCharacters += download.bytes + 1000;
     this.#schemas.set(id, schema);
     // A finished lookup still counts toward the limit, but must not keep its schema in memory.
-    this.#lookups.set(id, Promise.resolve({ error: `Schema ${id} was evicted from the cache. Retry later` }));
+    this.#lookups.set(id, Promise.resolve(temporary(`Schema ${id} was evicted from the cache. Retry later`)));
     return schema;
   }
 

@@ -263,6 +263,8 @@ test('an end offset or an end time excludes the later records from every page', 
 
 test.for([
   [503, true],
+  [401, true],
+  [403, true],
   [404, false],
 ] as const)(
   'a filtered page tells an outage of the registry from an unknown schema: %i',

@@ -13,7 +13,7 @@ export interface Selection {
   readonly checked: number;
   /** The number of records that did not match, but that the filter could not check completely. */
   readonly unreadable: number;
-  /** The error of the schema registry, if its outage is the reason for some of those. */
+  /** The reason why a schema could not be loaded now, if some of those need it. */
   readonly registryOutage: string | undefined;
 }
 
@@ -79,5 +79,5 @@ export class RecordSelector {
 }
 
 function outageOf(decoding: Decoding | undefined): string | undefined {
-  return decoding !== undefined && 'error' in decoding && decoding.isOutage === true ? decoding.error : undefined;
+  return decoding !== undefined && 'error' in decoding && decoding.isTemporary === true ? decoding.error : undefined;
 }

@@ -6,8 +6,8 @@ export const maxDecodedBytes = 1024 * 1024;
 
 export interface DecodingFailure {
   readonly error: string;
-  /** True if the schema registry is unavailable, so that the same bytes may be decoded later. */
-  readonly isOutage?: boolean;
+  /** True if the schema could not be loaded now, so that the same bytes may be decoded later. */
+  readonly isTemporary?: boolean;
 }
 
 export type Decoding = Decoded | DecodingFailure;
