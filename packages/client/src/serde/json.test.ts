@@ -193,6 +193,7 @@ test.for<[string, StandardSchema<unknown>, unknown, unknown]>([
   ['a transform that renames', user.transform(({ name }) => ({ login: name })), row, { name: 'ann' }],
   ['a transform that generates', user.transform(withStamp), row, { name: 'ann' }],
   ['a transform that outputs it', user.transform((one) => ({ ...one, passwordHash: '' })), row, { name: 'ann' }],
+  ['an overwrite that outputs it', user.overwrite((one) => ({ ...one, passwordHash: '' })), row, { name: 'ann' }],
   ['a preprocessing step', z.preprocess((value) => value, user), row, { name: 'ann' }],
   ['a loose object', user.loose(), row, row],
   ['an intersection with a loose object', user.and(z.looseObject({})), row, row],

@@ -12,6 +12,7 @@ interface ZodNode {
 
 interface ZodDefinition {
   readonly type?: string;
+  readonly check?: string;
   readonly format?: string;
   readonly pattern?: RegExp;
   readonly checks?: readonly ZodNode[];
@@ -68,9 +69,16 @@ export function zodInputSchema(validator: ZodValidator): SchemaNode {
     if (def.in?.['_zod'].def.type === 'transform') return { isPreprocessed: true };
     if (def.out?.['_zod'].def.type === 'transform' || def.reverseTransform !== undefined)
       return { isTransformed: true };
-    if (def.shape !== undefined) return { removesUndeclared: def.catchall === undefined };
-    return expectedTypes[def.type ?? ''];
+    const keywords =
+      def.shape === undefined ? expectedTypes[def.type ?? ''] : { removesUndeclared: def.catchall === undefined };
+    return overwritesFields(def) ? { ...keywords, isTransformed: true } : keywords;
   });
+}
+
+/** `overwrite` is a transform that Zod lists as a check. That of a primitive, such as `trim`, can add no field. */
+function overwritesFields({ type = '', checks = [] }: ZodDefinition): boolean {
+  const isPrimitive = ['string', 'number', 'boolean', 'bigint', 'date'].includes(type);
+  return !isPrimitive && checks.some((one) => one['_zod'].def.check === 'overwrite');
 }
 
 function schemaOf(
