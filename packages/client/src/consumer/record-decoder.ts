@@ -11,6 +11,7 @@ import { KafkaError } from '../kafka-error.ts';
 import { unresponsiveAfterMs } from '../problem-list.ts';
 import { isInvalidRecord } from '../serde/invalid-record.ts';
 import { Interrupted } from './handlers/handler-calls.ts';
+import { maxReportedHandlers } from './health.ts';
 import { messageOf, type Message, type RecordSource } from './message.ts';
 
 type AnyMessage = Message<unknown, unknown>;
@@ -36,6 +37,8 @@ export interface RecordDecoderOptions<Holder> {
   readonly isWanted: (holder: Holder) => boolean;
   /** Called before each backoff, so that the reader can restart its processing timeout. */
   readonly onRetry?: (holder: Holder) => void;
+  /** Replaces the decoder's own wait before a retry. Resolves with the record, which the reader may have copied. */
+  readonly backOff?: ((holder: Holder, delayMs: Millis) => Promise<BatchRecord>) | undefined;
   /** Called periodically with the records whose deserializer is slow or failing, so that the reader can keep them. */
   readonly onDelayed?: (holders: readonly Holder[]) => void;
 }
@@ -43,7 +46,7 @@ export interface RecordDecoderOptions<Holder> {
 /** A record whose deserializer has not finished yet, or is being retried. */
 interface PendingRecord<Holder> {
   readonly source: RecordSource;
-  readonly record: BatchRecord;
+  record: BatchRecord;
   readonly holder: Holder;
   readonly startedAt: Millis;
   readonly outcome: PromiseWithResolvers<AnyMessage>;
@@ -68,10 +71,11 @@ export class RecordDecoder<Holder> {
     this.#log = new RateLimitedLog(cluster.world, cluster.logger);
   }
 
-  /** Describes each record whose deserializer is failing or does not finish. */
+  /** Describes the oldest records whose deserializer is failing or does not finish. */
   get problems(): string[] {
     const now = this.#cluster.world.clock.monotonic();
-    return [...this.#pending].flatMap(({ source, record, startedAt, failure }) => {
+    const oldest = this.#pending.values().take(maxReportedHandlers).toArray();
+    return oldest.flatMap(({ source, record, startedAt, failure }) => {
       if (failure !== undefined) return `${failure} (retrying)`;
       if (now - startedAt <= unresponsiveAfterMs) return [];
       return describeFailure(source, record, `no result for ${Math.round((now - startedAt) / 1000)} s`);
@@ -94,7 +98,7 @@ export class RecordDecoder<Holder> {
   }
 
   async #retry(pending: PendingRecord<Holder>, first: Promise<AnyMessage>): Promise<AnyMessage> {
-    const { source, record } = pending;
+    const { source } = pending;
     let result: AnyMessage | Promise<AnyMessage> = first;
     try {
       for (let failures = 1; ; failures++) {
@@ -102,11 +106,11 @@ export class RecordDecoder<Holder> {
           const message = await result;
           if (this.#isWanted(pending)) return message;
         } catch (error) {
-          if (isInvalidRecord(error, 'rejected')) throw new DeserializationError(source, record, error);
+          if (isInvalidRecord(error, 'rejected')) throw new DeserializationError(source, pending.record, error);
           if (this.#isWanted(pending)) await this.#backOff(pending, error, failures);
         }
         if (!this.#isWanted(pending)) throw new Interrupted(pending.failure);
-        result = attempt(source, record);
+        result = attempt(source, pending.record);
       }
     } finally {
       this.#pending.delete(pending);
@@ -115,16 +119,20 @@ export class RecordDecoder<Holder> {
 
   async #backOff(pending: PendingRecord<Holder>, err: unknown, failures: number): Promise<void> {
     const { world, backoff } = this.#cluster;
-    const { source, record, holder } = pending;
-    pending.failure = describeFailure(source, record, err);
+    const { source, holder } = pending;
+    pending.failure = describeFailure(source, pending.record, err);
     // A serde that marks its errors already distinguishes them from an invalid record.
     const hint =
       'retriable' in Object(err) ? '' : '. If the record is invalid, the serde must throw InvalidRecordError';
     const text = `deserialization failed; retrying${hint}`;
-    this.#log.write('warn', 'retry', { partition: source.name, offset: record.offset, err }, text);
+    this.#log.write('warn', 'retry', { partition: source.name, offset: pending.record.offset, err }, text);
+    const waitMs = backoffMs(failures, backoff, world.random);
+    if (this.#options.backOff !== undefined) {
+      pending.record = await this.#options.backOff(holder, waitMs);
+      return;
+    }
     this.#options.onRetry?.(holder);
     pending.backoff ??= new AbortController();
-    const waitMs = backoffMs(failures, backoff, world.random);
     // The caller checks whether the record is still wanted, which is the only reason for an abort.
     await sleep(world, waitMs, pending.backoff.signal).catch(() => undefined);
   }

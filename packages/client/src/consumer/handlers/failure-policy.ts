@@ -181,7 +181,12 @@ export class FailurePolicy {
   }
 
   /** Reports and dead-letters a record that failed permanently. Rejects with its error if nothing is configured. */
-  async recover(lease: RecordLease, record: BatchRecord, { error, attempts }: Failure): Promise<void> {
+  async recover(
+    lease: RecordLease,
+    record: BatchRecord,
+    { error, attempts }: Failure,
+    waitFor = (write: Promise<void>): Promise<void> => write,
+  ): Promise<void> {
     const { handlers, options, problems } = this.#runtime;
     this.#throwIfInterrupted(error);
     const isInvalid = DeserializationError.concerns(error, lease.source);
@@ -191,7 +196,7 @@ export class FailurePolicy {
     if (report !== undefined) await handlers.begin(lease).invoke((message) => report(error, message), failed);
     if (this.#deadLetters === undefined) return;
     const problem = `Waiting to write offset ${record.offset} of ${lease.buffer.name} to ${this.#deadLetters.topic}`;
-    await problems.during(this.#deadLetters.write(error, failed), () => problem);
+    await waitFor(problems.during(this.#deadLetters.write(error, failed), () => problem));
   }
 
   /** A failure that a shutdown has caused is no reason to retry, skip or dead-letter the message. */

@@ -1,4 +1,8 @@
+import { until } from '@tidelog/net/testing';
+import { Produce } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
+import { string } from '../../serde/serde.ts';
+import { topic } from '../../serde/topic.ts';
 import { ScriptedBroker, settle } from '../../testing/scripted-broker.ts';
 
 async function start(letters: string) {
@@ -35,6 +39,37 @@ test('a key waits for its retry, and the other keys use its handler slot meanwhi
     { orderBy: 'key', attempts: 2 },
   );
   expect(calls).toEqual(['0/1', '2/1', '3/1', '0/2', '1/1']);
+});
+
+test("a key waits for its deserializer's retry, and the other keys use its handler slot meanwhile", async () => {
+  const { broker } = await start('aabc');
+  let handled = '';
+  const deserialize = (bytes: Buffer | null): Promise<string> =>
+    String(bytes) === 'a' && !handled.includes('c')
+      ? Promise.reject(new Error('the key service is down'))
+      : Promise.resolve(String(bytes));
+  const topics = [topic('orders', { value: { ...string, deserialize } })];
+  const consumer = broker.kafka.consumer({ group: 'billing', topics, stopAtEnd: true });
+  await consumer.run(({ value }) => void (handled += value), { orderBy: 'key' });
+  expect(handled).toBe('bcaa');
+});
+
+test('a dead letter that waits holds no handler slot, and a close waits for it', async () => {
+  const { broker, consumer } = await start('xab');
+  let handled = '';
+  const handle = ({ value }: { value: Buffer | null }): void => {
+    if (String(value) === 'x') throw new Error('no price');
+    handled += String(value);
+  };
+  const write = Promise.withResolvers<void>();
+  const delayed = broker.delayNext(Produce, () => write.promise);
+  const running = consumer.run(handle, { orderBy: 'key', deadLetter: 'dead' });
+  await until(() => handled === 'ab');
+  const closing = consumer.close();
+  await settle();
+  write.resolve();
+  await Promise.all([delayed, running, closing]);
+  expect(broker.commits.get('orders-0')).toMatchObject({ committedOffset: 3 });
 });
 
 test('the backlog of a key does not keep a new message from the only handler', async () => {

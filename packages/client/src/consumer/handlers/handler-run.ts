@@ -1,12 +1,13 @@
 /** Implements `Consumer.run`: calls the handler concurrently while preserving order per partition or key. */
 import { must, type Millis } from '@tidelog/base';
+import type { BatchRecord } from '@tidelog/protocol';
 import { checkChoice, checkOptions } from '../../check-options.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { unresponsiveAfterMs } from '../../problem-list.ts';
 import { callHandler } from '../../telemetry/tracing.ts';
 import type { ConsumerRuntime } from '../consumer-runtime.ts';
 import { FailurePolicy } from './failure-policy.ts';
-import type { HandlerContext } from './handler-calls.ts';
+import type { HandlerCall, HandlerContext } from './handler-calls.ts';
 import { maxReportedHandlers } from '../health.ts';
 import { KeyLanes, type Lane } from './key-lanes.ts';
 import type { Message } from '../message.ts';
@@ -45,6 +46,8 @@ export class HandlerRun {
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
   readonly #decoder: RecordDecoder<RecordLease>;
+  /** The calls that apply the processing timeout to asynchronous deserializers. */
+  readonly #deserializing = new Map<RecordLease, HandlerCall>();
   #isLaneNext = false;
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: MessageHandler<never>, options: RunOptions) {
@@ -57,7 +60,7 @@ export class HandlerRun {
     this.#readAhead = this.#orderBy === 'partition' ? undefined : new ReadAhead(runtime.buffers, now);
     this.#loop = new RunLoop(cluster, runtime, options);
     this.#failures = new FailurePolicy(cluster, runtime, this.#loop, options);
-    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd);
+    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd, this.#backOffDeserializer);
   }
 
   async run(): Promise<void> {
@@ -125,9 +128,26 @@ export class HandlerRun {
   #attempt(lease: RecordLease, attempt: number): Promise<unknown> {
     const message = this.#decoder.decode(lease.source, lease.records[0], lease);
     if (!(message instanceof Promise)) return this.#call(lease, message, attempt);
-    const deserialized = this.#runtime.handlers.begin(lease).invoke(() => message, undefined);
-    return deserialized.then((value) => this.#call(lease, value as AnyMessage, attempt));
+    return this.#awaitDeserializer(lease, message).then((value) => this.#call(lease, value, attempt));
   }
+
+  async #awaitDeserializer(lease: RecordLease, message: Promise<AnyMessage>): Promise<AnyMessage> {
+    this.#deserializing.set(lease, this.#runtime.handlers.begin(lease));
+    try {
+      return await message;
+    } finally {
+      this.#deserializing.get(lease)?.end();
+      this.#deserializing.delete(lease);
+    }
+  }
+
+  /** Like a handler's backoff, a deserializer's takes no slot and has no processing timeout. */
+  readonly #backOffDeserializer = async (lease: RecordLease, delayMs: Millis): Promise<BatchRecord> => {
+    this.#readAhead?.hold(lease);
+    this.#deserializing.get(lease)?.end();
+    if (await this.#loop.backOff(lease, delayMs)) this.#deserializing.set(lease, this.#runtime.handlers.begin(lease));
+    return lease.records[0];
+  };
 
   #call(lease: RecordLease, message: AnyMessage, attempt: number): Promise<unknown> {
     const { handlers, traceScope } = this.#runtime;
@@ -138,7 +158,8 @@ export class HandlerRun {
     this.#readAhead?.hold(lease);
     const retry = (attempt: number): Promise<unknown> => this.#attempt(lease, attempt);
     const failure = await this.#failures.retry(lease, { error, attempts: 1 }, retry);
-    if (failure !== undefined) await this.#failures.recover(lease, lease.records[0], failure);
+    if (failure !== undefined)
+      await this.#failures.recover(lease, lease.records[0], failure, (write) => this.#loop.withoutSlot(write));
     lease.markProcessed();
   }
 

@@ -47,6 +47,8 @@ export class RunLoop {
   /** Whether the event loop has polled for I/O since all slots became busy. */
   #eventLoop: 'unwatched' | 'watched' | 'polled' = 'unwatched';
   #active = 0;
+  /** The number of calls of `withoutSlot` that have not ended. */
+  #waiting = 0;
   #isStopped = false;
   #failure: { readonly error: unknown } | undefined;
 
@@ -113,6 +115,18 @@ export class RunLoop {
     return !lease.isStale && !this.mustEnd;
   }
 
+  /** Frees the caller's slot until the work has ended, and so must the caller then. The run waits for the work. */
+  async withoutSlot(work: Promise<void>): Promise<void> {
+    this.#waiting++;
+    this.onEnded();
+    try {
+      await work;
+    } finally {
+      this.#waiting--;
+      this.onStarted();
+    }
+  }
+
   /** Runs the loop. `startNext` returns false if it has nothing to do. `onEnd` runs before the final wait. */
   async run(startNext: () => boolean, onEnd?: () => void): Promise<void> {
     const runtime = this.#runtime;
@@ -131,7 +145,7 @@ export class RunLoop {
         else if (!this.#startAny(startNext) && !this.mustEnd) await buffers.filled.wait();
       }
       this.#endWaits(onEnd);
-      while (this.#active > 0 && !runtime.hasAbandonedHandlers) await buffers.filled.wait();
+      while (this.#active + this.#waiting > 0 && !runtime.hasAbandonedHandlers) await buffers.filled.wait();
     } finally {
       signal?.removeEventListener('abort', stop);
       // Taking a corrupt batch ends the loop with an exception.
