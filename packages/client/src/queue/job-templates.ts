@@ -15,14 +15,14 @@ export interface JobTemplate {
 
 const maxTemplatesPerRequest = 100;
 
-/** @internal Returns undefined if the queue has no such job. */
+/** Returns undefined if the queue has no such job. */
 export async function readJobTemplate(cluster: Cluster, queue: string, id: string): Promise<JobTemplate | undefined> {
   const response = await cluster.request(routeTo.leader(queue, 0), ListJobs, { queue, id });
   throwIfError(`Cannot read job ${id} of queue ${queue}`, response.errorCode, response.errorMessage);
   return withRecords(response).map(([, record]) => templateOf(record))[0];
 }
 
-/** @internal Returns the jobs of the schedules that exist, by ID. */
+/** Returns the jobs of the schedules that exist, by ID. */
 export async function readScheduleTemplates(
   cluster: Cluster,
   queue: string,
