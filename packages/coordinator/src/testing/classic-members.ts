@@ -22,6 +22,7 @@ export class ClassicMembers {
   readonly ids = new Map<string, { memberId: string; generationId: number }>();
   readonly joining = new Map<string, TestRequest<JoinResponse>>();
   readonly syncing = new Map<string, TestRequest<SyncResponse>>();
+  readsFinishedRanges = false;
   #uuids = 0;
 
   constructor(harness: GroupHarness, groupId = 'g') {
@@ -72,6 +73,7 @@ export class ClassicMembers {
       groupInstanceId: null,
       protocolType: null,
       protocolName: null,
+      readsFinishedRanges: this.readsFinishedRanges,
       assignments: Object.entries(assignments).map(([to, text]) => ({
         memberId: this.idOf(to).memberId,
         assignment: bytesOf(text),

@@ -46,6 +46,7 @@ export class ConsumerMembers {
   readonly consumers = new Map<string, TestConsumer>();
   /** Returns true if the consumers are authorized to describe the topic. */
   canDescribe = (_topic: string): boolean => true;
+  readsFinishedRanges = false;
 
   constructor(harness: GroupHarness, groupId = 'g') {
     this.harness = harness;
@@ -97,6 +98,7 @@ export class ConsumerMembers {
       groupId: this.groupId,
       memberId,
       memberEpoch: epoch,
+      readsFinishedRanges: this.readsFinishedRanges,
       instanceId: instanceId ?? null,
       rackId: isFull ? (rackId ?? null) : null,
       rebalanceTimeoutMs: isFull ? 30_000 : -1,

@@ -294,8 +294,9 @@ export class ClassicMember {
     const { protocolType = null, protocolName = null } = this.#leading ?? {};
     const assignments = Array.from(encoded, ([memberId, assignment]) => ({ memberId, assignment }));
     const identity = { groupId, generationId: this.#generationId, memberId: this.#memberId, groupInstanceId };
+    const request = { ...identity, protocolType, protocolName, assignments, readsFinishedRanges: true };
     this.#leading = undefined;
-    this.#send({ kind: 'sync', request: { ...identity, protocolType, protocolName, assignments } }, out);
+    this.#send({ kind: 'sync', request }, out);
   }
 
   #onSynced({ errorCode, assignment }: ResponseOf<typeof SyncGroup>, now: Millis, out: Out): void {

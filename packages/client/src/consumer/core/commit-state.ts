@@ -1,6 +1,6 @@
 /** The committed offset of one partition, and how explicit commits and seeks affect the next commit. */
 import { assert } from '@tidelog/base';
-import { isFinishedRanges } from './finished-ranges.ts';
+import { isFinishedRanges } from '@tidelog/protocol';
 
 /** The prefix of the commit metadata that ties an offset to the changelog of a `transform` with state. */
 export const changelogPrefix = 'changelog:';

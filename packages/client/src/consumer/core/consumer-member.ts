@@ -143,7 +143,8 @@ export class ConsumerMember {
     const { groupId, memberId, instanceId, rackId, rebalanceTimeoutMs, serverAssignor } = this.#options;
     const reportsOwned = this.#sendsFullState || this.#acknowledges;
     const all = { rackId, rebalanceTimeoutMs, serverAssignor, subscribedTopicNames: [...this.#topics] };
-    const request = { groupId, memberId, memberEpoch, instanceId, ...(this.#sendsFullState ? all : {}) };
+    const always = { groupId, memberId, memberEpoch, instanceId, readsFinishedRanges: true };
+    const request = { ...always, ...(this.#sendsFullState ? all : {}) };
     this.#sendsFullState = false;
     this.#acknowledges = false;
     this.#isRequestInFlight = true;

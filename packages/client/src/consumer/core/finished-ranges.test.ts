@@ -1,7 +1,8 @@
 import { must, SeededRandom, zeroUuid } from '@tidelog/base';
 import { array, assert as holds, integer, oneof, property } from 'fast-check';
+import { isFinishedRanges } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
-import { decodeFinishedRanges, encodeFinishedRanges, isFinishedRanges } from './finished-ranges.ts';
+import { decodeFinishedRanges, encodeFinishedRanges } from './finished-ranges.ts';
 import { Progress, type OffsetRange } from './progress.ts';
 
 const commit = { topicId: 'q1Sh-9_ISia_zwGINzRvyQ', offset: 100, leaderEpoch: 3 };

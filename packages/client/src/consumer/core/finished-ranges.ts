@@ -8,6 +8,7 @@
  * therefore still fits after any of its records have finished, in any order.
  */
 import { zeroUuid, type Uuid } from '@tidelog/base';
+import { finishedRangesPrefix } from '@tidelog/protocol';
 
 /**
  * Ascending offsets that may still need processing. The records between the committed offset and the last entry are
@@ -23,7 +24,6 @@ interface RangesCommit {
   readonly leaderEpoch: number;
 }
 
-const prefix = 'finished:';
 const version = 1;
 const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const bitsPerDigit = 6;
@@ -43,11 +43,6 @@ export const maxReadAheadBits: number = maxBits - 3 * distanceBits(Number.MAX_SA
 /** Returns the length of the code for a distance of at least 1. */
 export function distanceBits(distance: number): number {
   return 2 * widthOf(distance + 1) - 2;
-}
-
-/** True for the finished ranges of any version and commit, as opposed to the metadata of an application. */
-export function isFinishedRanges(metadata: string | undefined): metadata is string {
-  return metadata !== undefined && /^finished:\d+:[\w-]{22}:/.test(metadata);
 }
 
 /** Returns an empty string without ranges, or if a reader could not verify them. Omits what does not fit. */
@@ -90,7 +85,7 @@ export function decodeFinishedRanges(commit: RangesCommit, metadata: string): Un
 /** Returns undefined if the broker has no topic IDs (before Kafka 2.8), or if the leader epoch is unknown. */
 function headerOf({ topicId = zeroUuid, offset, leaderEpoch }: RangesCommit): string | undefined {
   if (topicId === zeroUuid || leaderEpoch < 0) return undefined;
-  return `${prefix}${version}:${topicId}:${offset}:${leaderEpoch}:`;
+  return `${finishedRangesPrefix}${version}:${topicId}:${offset}:${leaderEpoch}:`;
 }
 
 /** Returns the number of binary digits. */

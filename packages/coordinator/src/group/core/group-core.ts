@@ -34,6 +34,7 @@ import type { GroupRecord } from './group-records.ts';
 import type { GroupContext, OnDue } from './group-timers.ts';
 import type { ClassicApis, GroupType, TypeOf } from './group-type.ts';
 import { describedClassic, listedGroup } from './group-views.ts';
+import { discardFinishedRanges } from './offsets/finished-ranges.ts';
 import { OffsetExpiry, type AbandonedGroup } from './offsets/offset-expiry.ts';
 import { OffsetRecordReader, offsetRecordTypes } from './offsets/offset-record-codec.ts';
 import { OffsetRequests } from './offsets/offset-requests.ts';
@@ -81,7 +82,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
   readonly typeOf: TypeOf = (group) => this.#types[group.kind];
   readonly #types: Readonly<Record<Group['kind'], GroupType>>;
   readonly #timers = new SoftDeadlines<OnDue>();
-  readonly #settings: Settings;
+  readonly #host: GroupHost;
   readonly #classic: ClassicGroups;
   readonly #joins: ClassicJoin;
   readonly #membership: ClassicMembership;
@@ -98,7 +99,6 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
 
   constructor({ settings, timingsOf, patterns, image, expiryClock, limits = noGroupLimits }: GroupCoreOptions) {
     this.limits = limits;
-    this.#settings = settings;
     this.#newestImage = image;
     this.#image = image();
     const host: GroupHost = {
@@ -115,6 +115,7 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
       expiryClock,
       write: (record, ctx) => this.#write(record, ctx),
     };
+    this.#host = host;
     const rebalance = new ClassicRebalance(host);
     this.#classic = new ClassicGroups(host, rebalance);
     this.#joins = new ClassicJoin(host, rebalance);
@@ -152,10 +153,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     switch (input.type) {
       case 'join':
         return this.#join(input, ctx);
-      case 'sync': {
-        const group = this.groups.get(input.request.groupId);
-        return this.#classicApisOf(group).sync(group, input, ctx);
-      }
+      case 'sync':
+        return this.#sync(input, ctx);
       case 'heartbeat': {
         const group = this.groups.get(input.request.groupId);
         return ctx.replyNow(input.to, { errorCode: this.#classicApisOf(group).heartbeat(group, input.request, ctx) });
@@ -283,8 +282,8 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     const tooLong = checkJoinNames(input);
     if (tooLong !== undefined) return ctx.replyNow(to, joinError(tooLong.errorCode, ''));
     if (
-      sessionTimeoutMs < this.#settings.current['group.min.session.timeout.ms'] ||
-      sessionTimeoutMs > this.#settings.current['group.max.session.timeout.ms']
+      sessionTimeoutMs < this.#host.settings.current['group.min.session.timeout.ms'] ||
+      sessionTimeoutMs > this.#host.settings.current['group.max.session.timeout.ms']
     ) {
       return ctx.replyNow(to, joinError(ErrorCode.INVALID_SESSION_TIMEOUT, memberId));
     }
@@ -297,6 +296,13 @@ export class GroupCore implements ShardCore<GroupInput, GroupRecord> {
     const { groupId, memberId } = input.request;
     if (memberId === '') this.#joins.join(this.#classic.create(groupId), input, ctx);
     else ctx.replyNow(input.to, joinError(ErrorCode.UNKNOWN_MEMBER_ID, memberId));
+  }
+
+  #sync(input: Extract<GroupInput, { type: 'sync' }>, ctx: GroupContext): void {
+    const { groupId, readsFinishedRanges } = input.request;
+    const group = this.groups.get(groupId);
+    if (!readsFinishedRanges) discardFinishedRanges(this.#host, groupId, ctx);
+    this.#classicApisOf(group).sync(group, input, ctx);
   }
 
   #classicApisOf(group: Group | undefined): ClassicApis<Group | undefined> {

@@ -76,7 +76,11 @@ class Fuzzer {
         return this.#join(to, member);
       case 2: {
         const assignments = [{ memberId: this.pick(this.ids), assignment: Buffer.from(this.pick(metadata)) }];
-        return { type: 'sync', to, request: { ...member, protocolType: null, protocolName: null, assignments } };
+        return {
+          type: 'sync',
+          to,
+          request: { ...member, protocolType: null, protocolName: null, assignments, readsFinishedRanges: false },
+        };
       }
       case 3:
         return { type: 'heartbeat', to, request: member };
@@ -129,6 +133,7 @@ class Fuzzer {
       subscribedTopicNames: this.pick([null, [], ['t'], ['u', 'u', 't']]),
       subscribedTopicRegex: this.pick([null, '', 't.*', '[']),
       serverAssignor: this.pick([null, 'range', '']),
+      readsFinishedRanges: false,
       topicPartitions: this.pick([null, [], [], [{ topicId: idOf('t'), partitions: [0, 0, 9] }]]),
     };
     const apiVersion = this.pick([0, 1]);

@@ -1,6 +1,6 @@
 import { groupHeartbeatResponse, topicIdPartitions } from '../../common-structs.ts';
 import { api } from '../../schema/api.ts';
-import { array, int32, string } from '../../schema/field.ts';
+import { array, boolean, int32, string } from '../../schema/field.ts';
 
 /** Used by a consumer group member to join, stay alive, receive its assignment and leave (KIP-848). */
 // v1  adds regex subscriptions; the client generates its own member ID (KIP-1082)
@@ -20,6 +20,8 @@ export const ConsumerGroupHeartbeat = api('ConsumerGroupHeartbeat', {
     subscribedTopicRegex: string({ since: 1, nullable: true, default: null }),
     serverAssignor: string({ nullable: true, default: null }),
     topicPartitions: array(topicIdPartitions, { nullable: true, default: null }),
+    // True if the member skips the finished ranges in a commit's metadata. This field is specific to Tidelog.
+    readsFinishedRanges: boolean({ tag: 10_000 }),
   },
   response: groupHeartbeatResponse,
 });

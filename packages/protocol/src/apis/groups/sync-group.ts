@@ -1,5 +1,5 @@
 import { api } from '../../schema/api.ts';
-import { array, bytes, int16, int32, string } from '../../schema/field.ts';
+import { array, boolean, bytes, int16, int32, string } from '../../schema/field.ts';
 
 /** Submits the group leader's assignment and returns each member's share of it, in a classic group. */
 // v1  the response reports the throttle time
@@ -22,6 +22,8 @@ export const SyncGroup = api('SyncGroup', {
       memberId: string(),
       assignment: bytes(),
     }),
+    // True if the member skips the finished ranges in a commit's metadata. This field is specific to Tidelog.
+    readsFinishedRanges: boolean({ since: 4, tag: 10_000, ignorable: true }),
   },
   response: {
     throttleTimeMs: int32({ since: 1, default: 0 }),

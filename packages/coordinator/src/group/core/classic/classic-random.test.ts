@@ -174,7 +174,7 @@ class History extends RandomGroupHistory<Consumer> {
       return { memberId: id, assignment: Buffer.from(share.join()) };
     });
     const identity = { groupId, generationId, memberId, groupInstanceId: consumer.instanceId ?? null };
-    const request = { ...identity, protocolType: null, protocolName: null, assignments };
+    const request = { ...identity, protocolType: null, protocolName: null, assignments, readsFinishedRanges: false };
     members.syncing.set(
       name,
       harness.request((to) => ({ type: 'sync', request, to })),

@@ -410,7 +410,7 @@ test.each([
   [{ protocolName: 'sticky' }, 'INCONSISTENT_GROUP_PROTOCOL'],
 ])("the leader's SyncGroup with %j returns %s", (fields, expected) => {
   const group = joinedPair();
-  const unset = { groupInstanceId: null, protocolType: null, protocolName: null };
+  const unset = { groupInstanceId: null, protocolType: null, protocolName: null, readsFinishedRanges: false };
   const request = { groupId: 'g', ...group.idOf('a'), ...unset, assignments: [], ...fields };
   expect(codeOf(group.harness.request<{ errorCode: number }>((to) => ({ type: 'sync', request, to })).response)).toBe(
     expected,

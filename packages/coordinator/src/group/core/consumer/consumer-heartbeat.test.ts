@@ -16,6 +16,7 @@ const steady = {
   subscribedTopicNames: null,
   subscribedTopicRegex: null,
   serverAssignor: null,
+  readsFinishedRanges: false,
   topicPartitions: null,
 };
 const full = { rebalanceTimeoutMs: 30_000, subscribedTopicNames: ['t'], topicPartitions: [] };

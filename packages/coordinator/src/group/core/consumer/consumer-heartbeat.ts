@@ -11,6 +11,7 @@ import type { GroupContext } from '../group-timers.ts';
 import { isSubset, sameAssignment } from '../modern/assignment.ts';
 import { heartbeatError, heartbeatResponse, leaveResponse } from '../modern/heartbeat-responses.ts';
 import { joinEpoch, leaveEpoch } from '../modern/modern-member.ts';
+import { discardFinishedRanges } from '../offsets/finished-ranges.ts';
 import type { ConsumerEpochs } from './consumer-epochs.ts';
 import type { ConsumerGroup } from './consumer-group.ts';
 import { newMember, staticLeaveEpoch, type ConsumerMember } from './consumer-member.ts';
@@ -64,6 +65,7 @@ export class ConsumerHeartbeat {
     // A member with a stale epoch has missed a response, so resend its assignment.
     const hasStaleEpoch = request.memberEpoch !== before.memberEpoch;
     const includeAssignment = isFull || isNew || hasStaleEpoch || !sameAssignment(before.assigned, after.assigned);
+    if (includeAssignment && !request.readsFinishedRanges) discardFinishedRanges(this.#host, group.groupId, ctx);
     const heartbeatIntervalMs = this.#intervalOf(group, after, ctx);
     ctx.reply(to, heartbeatResponse(after, { heartbeatIntervalMs, includeAssignment }));
   }
