@@ -90,9 +90,9 @@ export class NodeSecurity {
     return this.#sasl.configuredUsers();
   }
 
-  /** Sets the function that receives the users that were deleted from `sasl.users.file`. */
-  onUsersDeleted(listener: (users: readonly string[]) => void): void {
-    this.#sasl.onUsersDeleted(listener);
+  /** Sets the function that is called after `sasl.users.file` has changed. */
+  onUsersReloaded(listener: () => void): void {
+    this.#sasl.onUsersReloaded(listener);
   }
 
   http({ host, port }: HttpEndpoint, name: 'http' | 'admin' | 'registry'): HttpListener {

@@ -55,7 +55,7 @@ export class NodeSasl {
   /** The users that this node authenticates as. */
   readonly #nodeUsers = new Set<string>();
   readonly #subscribers: (() => void)[] = [];
-  #onUsersDeleted: ((users: readonly string[]) => void) | undefined;
+  #onUsersReloaded: (() => void) | undefined;
   #watch: PeriodicTask | undefined;
   /** The latest metadata image, which supplies the dynamically created SCRAM users and the delegation tokens. */
   #image: MetadataImage = emptyMetadataImage;
@@ -92,20 +92,16 @@ export class NodeSasl {
     if (path === null) return;
     this.#watch = watchUsersFile(this.#options, path, async (users) => {
       if (!this.#users.replaceFileUsers(users, this.#nodeUsers)) return;
-      const before = this.configuredUsers();
       await this.#loadStaticUsers();
       this.#notify();
-      const isInMetadata = (user: string): boolean =>
-        Object.values(scramNumbers).some((number) => this.#image.scram.get(number, user) !== undefined);
-      const after = this.configuredUsers();
-      this.#onUsersDeleted?.([...before].filter((user) => !after.has(user) && !isInMetadata(user)));
+      this.#onUsersReloaded?.();
       this.#options.logger.info({ path, users: users.size }, 'reloaded sasl.users.file');
     });
   }
 
-  /** Sets the function that receives the users that a reload of `sasl.users.file` has left without any password. */
-  onUsersDeleted(listener: (users: readonly string[]) => void): void {
-    this.#onUsersDeleted = listener;
+  /** Sets the function that is called after `sasl.users.file` has changed. */
+  onUsersReloaded(listener: () => void): void {
+    this.#onUsersReloaded = listener;
   }
 
   /** Returns the users that this node authenticates as, and whether its configuration defines them. */

@@ -112,6 +112,21 @@ test('a user deleted from the users file loses its tokens, unless it has moved t
   expect(owners.toSorted()).toEqual(['User:kept', 'User:moved']);
 });
 
+test('a user deleted from the users file while no broker runs loses its tokens', async () => {
+  const { cluster, path } = await start('node=pw\ndeleted\\ user=pw\nkept=pw');
+  await using kafka = new Kafka({
+    brokers: cluster.bootstrap,
+    sasl: { mechanism: 'PLAIN', username: 'node', password: 'pw' },
+  });
+  for (const owner of ['User:deleted user', 'User:kept', 'User:CN=certificate'])
+    await kafka.admin.createDelegationToken({ owner });
+  await cluster.stop(1);
+  writeFileSync(path, 'node=pw\nkept=pw');
+  await cluster.restart(1);
+  const owners = async () => (await kafka.admin.describeDelegationToken()).map(({ owner }) => owner).toSorted();
+  await expect.poll(owners, pollOptions).toEqual(['User:CN=certificate', 'User:kept']);
+});
+
 test("the users file is reloaded, except for the node's own user or while it is unusable", async () => {
   const { path, connect, logged } = await start('node=pw\ndeleted=pw\nkept=pw');
   const sessions = await Promise.all(
