@@ -43,7 +43,9 @@ export function addUsers(security: Command): void {
       await admin.alterUserScramCredentials({ [user]: null });
     });
     const effect = 'A Tidelog cluster also removes its delegation tokens and closes its connections';
-    printDone(`Deleted the SCRAM credentials of ${user}. ${effect}.`, flags);
+    const limit =
+      'If a users file or a JAAS configuration has this user too, it keeps access until you remove it there';
+    printDone(`Deleted the SCRAM credentials of ${user}. ${effect}. ${limit}.`, flags);
   });
 }
 

@@ -97,8 +97,12 @@ function UserTable({ users }: { users: readonly UserView[] }): JSX.Element {
                   })}
                 >
                   <p>
-                    The user can no longer authenticate with SCRAM. Its connections close, and its delegation tokens are
-                    removed. Its ACLs remain.
+                    The user's stored SCRAM passwords and its delegation tokens are removed, and its connections close.
+                    Its ACLs remain.
+                  </p>
+                  <p>
+                    If a users file or a JAAS configuration has this user too, it keeps access until you remove it
+                    there.
                   </p>
                 </ActionDialog>
               </td>
