@@ -1,10 +1,12 @@
 /**
  * Makes a change safe to repeat after a lost response. A request with the `Idempotency-Key` of a recent one that
- * succeeded gets the same response and changes nothing. The responses are only in this broker's memory.
+ * succeeded gets the same response and changes nothing. The responses are only in this broker's memory, so it refuses
+ * a retry whose first attempt went to another broker or preceded a restart.
  */
-import { hash } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { idempotencyHeader } from '../core/conditions.ts';
+import { RequestError } from '../api/request-error.ts';
+import { idempotencyHeader, instanceHeader, unknownOutcome } from '../core/conditions.ts';
 import type { AdminContext } from './route.ts';
 
 interface StoredResponse {
@@ -15,9 +17,13 @@ interface StoredResponse {
 const maxStoredCharacters = 8 * 1024 * 1024;
 /** The memory of an entry besides its payload, in characters. */
 const entryCharacters = 500;
+const forgottenText =
+  'The broker has restarted or changed since the first attempt, and cannot tell whether that was applied. ' +
+  'Check the result before you submit the change again';
 
 /** Call it after the authorization's hook, and before those that check conditions. */
 export function deduplicateRequests(app: FastifyInstance, callerOf: AdminContext['callerOf']): void {
+  const instance = randomUUID();
   const inFlight = new Map<string, Promise<void>>();
   const running = new WeakMap<FastifyRequest, { readonly key: string; readonly onEnd: () => void }>();
   /** Oldest first. */
@@ -32,9 +38,14 @@ export function deduplicateRequests(app: FastifyInstance, callerOf: AdminContext
       characters -= entryCharacters + payload.length;
     }
   };
+  app.addHook('onRequest', (_request, reply, done) => {
+    void reply.header(instanceHeader, instance);
+    done();
+  });
   app.addHook('preHandler', async (request, reply) => {
     const { method, url, headers, body } = request;
     if (method === 'GET' || headers[idempotencyHeader] === undefined) return undefined;
+    if ((headers[instanceHeader] ?? instance) !== instance) throw new RequestError(409, unknownOutcome, forgottenText);
     const key = hash(
       'sha256',
       JSON.stringify([callerOf(request).principal, headers[idempotencyHeader], method, url, body]),

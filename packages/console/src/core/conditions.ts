@@ -4,6 +4,9 @@ import type { ScheduleView } from '../api/queues.ts';
 
 export const expectedHeader = 'tidelog-expected';
 export const idempotencyHeader = 'idempotency-key';
+/** In a response, identifies the server's memory of idempotency keys. In a retry, the one that must have its key. */
+export const instanceHeader = 'tidelog-instance';
+export const unknownOutcome = 'OUTCOME_UNKNOWN';
 
 /** Shortens a text that a condition compares, because the size of a header is limited. */
 export const textFact = (text: string | null | undefined): string | null => text?.slice(0, 500) ?? null;

@@ -60,7 +60,8 @@ describe.each(['oneBroker', 'threeBrokers'] as const)(
     };
 
     /** Fills in the form, and returns its enabled button. */
-    async function open({ path, open: name, fields = {}, prepare, confirm }: Dialog): Promise<Locator> {
+    async function open(dialog: Omit<Dialog, 'read' | 'interfere'>): Promise<Locator> {
+      const { path, open: name, fields = {}, prepare, confirm } = dialog;
       await page.goto('about:blank');
       await page.goto(`${address}/#/${path}`);
       await page.getByRole('button', { name, exact: true }).press('Enter');
@@ -117,6 +118,26 @@ describe.each(['oneBroker', 'threeBrokers'] as const)(
       else await page.locator('form').getByText(second.error).waitFor();
       expect(await second.read(), 'after a concurrent change').toEqual(concurrent);
       expect(pageErrors.splice(0)).toEqual([]);
+    });
+
+    test.runIf(kind === 'oneBroker')('a retry after a restart of the broker is refused once', async () => {
+      await kafka.admin.createTopics({ restarted: { partitions: 1 } });
+      const count = async (): Promise<number> => (await cluster.records('restarted')).length;
+      const button = await open({ path: 'topics/restarted', open: 'Produce record', confirm: 'Produce' });
+      await page.route('**/api/**', async (route) => {
+        if (!isChange(route.request())) return await route.fallback();
+        await route.fetch();
+        return await route.abort();
+      });
+      await button.press('Enter');
+      await page.getByText('may or may not have been applied').waitFor();
+      await page.unrouteAll({ behavior: 'ignoreErrors' });
+      await cluster.restart(1);
+      await expect.poll(() => api('GET', '/topics/restarted'), patiently).toBeDefined();
+      expect([await submit(button), await count()]).toEqual([409, 1]);
+      await page.getByText('Check the result before you submit').waitFor();
+      expect(await submit(button)).toBeLessThan(300);
+      expect(await count()).toBe(2);
     });
   },
 );

@@ -1,5 +1,6 @@
 /** The HTTP client for the admin API. Failed requests throw `ProblemError`. */
 import type { Problem } from '../../api/problem.ts';
+import { instanceHeader } from '../../core/conditions.ts';
 
 export class ProblemError extends Error {
   readonly problem: Problem;
@@ -21,6 +22,11 @@ export function storeToken(token: string | undefined): void {
 export function hasToken(): boolean {
   return sessionStorage.getItem(tokenKey) !== null;
 }
+
+let instance: string | undefined;
+
+/** Identifies the server of the latest response. It changes when the broker restarts. */
+export const latestInstance = (): string | undefined => instance;
 
 export interface ApiRequest {
   readonly method?: 'GET' | 'POST' | 'PATCH' | 'DELETE';
@@ -53,6 +59,7 @@ export async function request(path: string, question: ApiRequest = {}): Promise<
     const detail = 'Cannot reach the broker that serves this console. Check your network, and that it is running.';
     throw new ProblemError({ title: error instanceof Error ? error.message : 'UNREACHABLE', status: 0, detail });
   });
+  instance = response.headers.get(instanceHeader) ?? instance;
   if (response.ok) return response;
   const unknown = {
     title: response.statusText,

@@ -1,7 +1,7 @@
 /** Sends the requests that change the cluster. Each applies only to the state that was shown, and at most once. */
 import { useContext, useRef } from 'preact/hooks';
-import { expectedHeader, idempotencyHeader } from '../../core/conditions.ts';
-import { fetchJson, ProblemError, type ApiRequest } from './api-client.ts';
+import { expectedHeader, idempotencyHeader, instanceHeader, unknownOutcome } from '../../core/conditions.ts';
+import { fetchJson, latestInstance, ProblemError, type ApiRequest } from './api-client.ts';
 import { ChangeScope } from './change-scope.ts';
 import { useAction, type Action } from './use-action.ts';
 
@@ -21,15 +21,19 @@ const newKey = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-'
 /** Returns a function whose retries have the same idempotency key, until one succeeds. */
 export function useSender(): <Outcome>(change: ChangeRequest) => Promise<Outcome> {
   const key = useRef<string>(undefined);
+  /** The server that may have applied an attempt without a response. */
+  const lostOn = useRef<string>(undefined);
   const scope = useContext(ChangeScope);
   return async <Outcome>({ path, method, body, expected, signal }: ChangeRequest): Promise<Outcome> => {
     const isInScope = scope !== undefined && `${path}/`.startsWith(`${scope.path}/`);
     const facts = JSON.stringify({ ...(isInScope && { topicId: scope.topicId }), ...expected });
     const headers = {
       [idempotencyHeader]: (key.current ??= newKey()),
+      ...(lostOn.current !== undefined && { [instanceHeader]: lostOn.current }),
       // A header can have only ASCII characters.
       [expectedHeader]: facts.replaceAll(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`),
     };
+    const instance = latestInstance();
     const timeout = AbortSignal.timeout(timeoutMs);
     try {
       const outcome = await fetchJson<Outcome>(path, {
@@ -39,9 +43,12 @@ export function useSender(): <Outcome>(change: ChangeRequest) => Promise<Outcome
         signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
       });
       key.current = undefined;
+      lostOn.current = undefined;
       return outcome;
     } catch (error) {
+      if (error instanceof ProblemError && error.problem.title === unknownOutcome) lostOn.current = undefined;
       if (error instanceof ProblemError && error.problem.status !== 0) throw error;
+      lostOn.current ??= instance;
       const detail =
         'No response from the broker, so the change may or may not have been applied. Check your network, and retry.';
       throw new ProblemError({ title: 'NO_RESPONSE', status: 0, detail });
