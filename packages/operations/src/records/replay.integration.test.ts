@@ -83,3 +83,18 @@ test('a replay copies nothing if another one ends while it reads its first recor
   await expect(replay('overtaken', confirmed, copiesOf(10))).rejects.toThrow('has ended since the preview');
   await expect.poll(() => read('overtaken')).toEqual(range(10));
 });
+
+test.each([
+  { ending: 'an aborted transaction', target: 'aborted', runs: 1 },
+  { ending: 'a run that had nothing left to copy', target: 'idle', runs: 2 },
+])('a stale confirmation cannot repeat a replay that ended with $ending', async ({ target, runs }) => {
+  await kafka.admin.createTopics({ [target]: { config: { 'cleanup.policy': 'compact' } } });
+  const confirmed = await readReplay(kafka, target, 'source');
+  // The compacted target rejects the fourth record, which has no key.
+  const count = runs === 1 ? 4 : 3;
+  for (const _ of range(runs)) await replay(target, confirmed, copiesOf(count));
+  await endReplay(kafka, target);
+  await expect(replay(target, confirmed, copiesOf(count))).rejects.toThrow('has ended since the preview');
+  expect(await replay(target, await readReplay(kafka, target, 'source'), copiesOf(1))).toMatchObject({ copied: 1 });
+  await expect.poll(() => read(target)).toEqual([0, 1, 2, 0]);
+});

@@ -39,9 +39,21 @@ export async function readReplay(kafka: Kafka, id: string, source: string): Prom
 }
 
 /** Forgets the position of a replay, after its last record or to start again. */
-export async function endReplay({ admin }: Kafka, id: string): Promise<void> {
+export async function endReplay(kafka: Kafka, id: string): Promise<void> {
+  const { admin } = kafka;
   // This waits for the offsets of a committed transaction, which would otherwise reappear after the deletion.
-  await admin.listConsumerGroupOffsets([id], { requireStable: true });
+  const readOffsets = async () => (await admin.listConsumerGroupOffsets([id], { requireStable: true }))[id] ?? {};
+  const [topic] = Object.keys(await readOffsets());
+  // Once the group is gone, only a last commit tells an earlier preview that the records were copied.
+  if (topic !== undefined && (await readReplay(kafka, id, topic)).lastCommit === '') {
+    await using producer = kafka.producer({ transactionalId: id, transactionTimeoutMs });
+    await producer.transaction(async (transaction) => {
+      const stored = Object.entries((await readOffsets())[topic] ?? {});
+      const offsets = stored.map(([partition, { offset }]) => ({ topic, partition: Number(partition), offset }));
+      await transaction.commitOffsets(id, offsets);
+    });
+    await readOffsets();
+  }
   const failure = (await settle(admin.deleteConsumerGroups([id]))).failures[id];
   if (failure !== undefined && failure.code !== 'GROUP_ID_NOT_FOUND') throw failure;
 }
