@@ -167,7 +167,7 @@ test('files are read as editors save them, and an error names its line and the r
   await expect(produce('saved', 'a', '--property', 'parse.key=yes')).rejects.toThrow('expected true or false');
   const deep = `{"value":1}\n\n{"value":${'['.repeat(100_000)}${']'.repeat(100_000)}}\n{"value":2}`;
   await expect(produce('saved', deep, '--json-lines')).rejects.toThrow(
-    /^line 3 of .*input: its JSON is nested too deeply. 1 record was written to saved$/,
+    /^line 3 of .*input: its JSON is nested too deeply \(the limit is 1000 levels\). 1 record was written to saved$/,
   );
   const large = 'x'.repeat(2000);
   const tooLarge = /^line 2 of .*max.message.bytes of 1000.* 1 record was written/;

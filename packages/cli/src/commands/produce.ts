@@ -9,7 +9,7 @@ import { printJson } from '../support/output.ts';
 import { duplicateSignalMs } from '../support/stop-signal.ts';
 import { Deliveries, placeText, type InputPlace } from '../records/deliveries.ts';
 import { InputTooLargeError, linesByChunkOf, wholeOf } from '../records/input-lines.ts';
-import { recordOfJson } from '../records/json-record.ts';
+import { recordOfJson, tooDeepText } from '../records/json-record.ts';
 import { recordOfLine, type InputRecord, type LineFormat } from '../records/record-input.ts';
 import {
   checkNotExpired,
@@ -201,7 +201,7 @@ async function stream({ kafka, producer, topic, parse, prepare, flags }: StreamJ
 }
 
 function reasonOf(error: unknown): string {
-  return isStackOverflow(error) ? 'its JSON is nested too deeply' : errorMessage(error);
+  return isStackOverflow(error) ? tooDeepText : errorMessage(error);
 }
 
 /** Returns the limits of a line or a whole file, and of the record that it becomes. */

@@ -13,6 +13,7 @@ const exportedFields = ['topic', 'offset', 'deliveryCount', 'truncated', 'omitte
 const noTimestamp = -1;
 /** Java's JSON reader has the same limit, and others overflow their stack on deeper values. */
 const depthMax = 1000;
+export const tooDeepText: string = `its JSON is nested too deeply (the limit is ${depthMax} levels)`;
 
 /** Parses a JSON line into a record. Its topic and offset are ignored. The value may be any JSON. */
 export function recordOfJson(line: Buffer, { keepPartition = false } = {}): InputRecord {
@@ -96,7 +97,7 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): string | Buffer | null 
 
 function textOf(value: unknown): string {
   const text = JSON.stringify(value);
-  if (text.length > 2 * depthMax && isDeeperThan(depthMax, value)) throw new Error('its JSON is nested too deeply');
+  if (text.length > 2 * depthMax && isDeeperThan(depthMax, value)) throw new Error(tooDeepText);
   return text;
 }
 
