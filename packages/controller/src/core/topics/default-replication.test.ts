@@ -114,6 +114,13 @@ test.for([
   expect(awaitsBrokers({ ...harness.context, voterIds: [1, 2] })).toBe(false);
 });
 
+test('a cluster that a majority has created does not wait for its missing voter', () => {
+  const roles = ['broker', 'controller'] as const;
+  const harness = clusterOf(2, { 'process.roles': roles, 'controller.quorum.majority.bootstrap.enable': true });
+  harness.now += brokerStartupMs;
+  expect(awaitsBrokers({ ...harness.context, voterIds: [1, 2, 3] })).toBe(false);
+});
+
 test.for([1, 3])('the minimum ISR suits each topic, with offsets.topic.replication.factor=%i', (factor) => {
   const harness = clusterOf(4, { 'offsets.topic.replication.factor': factor });
   expect([1, 2, 3, 4].map((replicas) => minIsrOfNewTopic(harness, replicas))).toEqual([1, 1, 2, 2]);

@@ -37,6 +37,8 @@ export function awaitsBrokers({ image: { cluster }, settings, sessions, now, vot
   const isSingleNode = isCombined && controllers <= 1 && cluster.brokers.size <= 1;
   if (isSingleNode) return false;
   if (now - sessions.lastJoinAt < brokerStartupMs) return true;
+  // This setting says that a node is missing on purpose.
+  if (settings.current['controller.quorum.majority.bootstrap.enable']) return false;
   // If this controller is also a broker, a voter that has never started probably is one too.
   const hasNeverStarted = (id: number): boolean =>
     id !== settings.nodeId && !cluster.controllers.has(id) && cluster.broker(id) === undefined;
