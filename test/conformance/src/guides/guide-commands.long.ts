@@ -195,7 +195,9 @@ test("a node with the guide's SASL settings manages users, tokens and ACLs", req
   for (const user of ['admin', 'alice', 'scheduler', 'shop']) {
     const sasl = `sasl.mechanism=SCRAM-SHA-512\nsasl.username=${user}\nsasl.password=secret`;
     writeFileSync(operator.path(`${user}.properties`), `security.protocol=SASL_PLAINTEXT\n${sasl}`);
-    await operator.follow(security, 'Managing SCRAM users', { 'set alice': `set ${user} <<< secret` });
+    const setPassword = operator.follow(security, 'Managing SCRAM users', { 'set alice': `set ${user} <<< secret` });
+    if (user === 'admin') await expect(setPassword).rejects.toThrow('would be locked out');
+    else await setPassword;
   }
 
   const hmac = `"$(tidelog security tokens list --command-config alice.properties --json | jq -r '.[0].hmac')"`;
