@@ -7,7 +7,6 @@ import { throwIfError } from '../kafka-error.ts';
 import { applicationHeadersOf, retryPolicyOf, withRecords } from './job-records.ts';
 import type { JobOptions } from './options.ts';
 
-/** @internal */
 export interface JobTemplate {
   readonly value: Buffer | null;
   readonly options: JobOptions;
