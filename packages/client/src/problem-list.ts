@@ -24,6 +24,8 @@ export const finalFailureMs: Millis = 60_000;
 /** Actions name topics and queues, and one that was deleted never succeeds again. */
 const maxUnreportedFailures = 1000;
 const logCheckMs: Millis = 1000;
+/** One cause can block thousands of messages at once. */
+const maxLogsPerCheck = 10;
 
 /** Describes an action, such as "Sending to orders", that has made no progress for `unresponsiveAfterMs`. */
 export function blockedText(action: string, reason: unknown = 'no response'): string {
@@ -143,10 +145,13 @@ export class ProblemList {
   #logNewProblems(): void {
     const now = this.#world.clock.monotonic();
     this.#scheduleLog();
+    const begun: string[] = [];
     for (const [key, state] of this.#watched) {
       const problems = [this.#entries.get(key)?.(now) ?? []].flat();
-      if (!state.isLogged) for (const problem of problems) this.#logger.warn({}, problem);
+      if (!state.isLogged) begun.push(...problems);
       state.isLogged = problems.length > 0;
     }
+    const omitted = begun.splice(maxLogsPerCheck).length;
+    for (const problem of begun) this.#logger.warn(omitted === 0 ? {} : { omitted }, problem);
   }
 }
