@@ -1,5 +1,5 @@
 /** Decides what happens after a handler fails or a record is invalid: retries, `onFailed` and the dead-letter topic. */
-import { RateLimitedLog, type Millis } from '@tidelog/base';
+import { RateLimitedLog, type Backoff, type Millis } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import { checkAtLeast } from '../../check-options.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -75,7 +75,7 @@ interface Scheduler {
 }
 
 /** Shorter than a job's, because other messages wait for the retry. */
-const defaultBackoff = { baseMs: 100, maxMs: 10_000 };
+export const defaultBackoff: Backoff = { baseMs: 100, maxMs: 10_000 };
 
 export class FailurePolicy {
   readonly #cluster: Cluster;

@@ -54,6 +54,25 @@ test("a key waits for its deserializer's retry, and the other keys use its handl
   expect(handled).toBe('bcaa');
 });
 
+test('a slow deserializer gives up its slot, and takes one again for its handler', async () => {
+  const { broker } = await start('aabc');
+  const slow = Promise.withResolvers<void>();
+  const deserialize = async (bytes: Buffer | null): Promise<string> => {
+    if (String(bytes) === 'a') await slow.promise;
+    return String(bytes);
+  };
+  const topics = [topic('orders', { value: { ...string, deserialize } })];
+  let events = '';
+  const handle = async ({ value }: { value: string }): Promise<void> => {
+    events += `(${value}`;
+    if (value === 'c') slow.resolve();
+    await settle();
+    events += ')';
+  };
+  await broker.kafka.consumer({ group: 'billing', topics, stopAtEnd: true }).run(handle, { orderBy: 'key' });
+  expect(events).toBe('(b)(c)(a)(a)');
+});
+
 test('a dead letter that waits holds no handler slot, and a close waits for it', async () => {
   const { broker, consumer } = await start('xab');
   let handled = '';

@@ -6,8 +6,8 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { unresponsiveAfterMs } from '../../problem-list.ts';
 import { callHandler } from '../../telemetry/tracing.ts';
 import type { ConsumerRuntime } from '../consumer-runtime.ts';
-import { FailurePolicy } from './failure-policy.ts';
-import type { HandlerCall, HandlerContext } from './handler-calls.ts';
+import { defaultBackoff, FailurePolicy } from './failure-policy.ts';
+import { Interrupted, type HandlerCall, type HandlerContext } from './handler-calls.ts';
 import { maxReportedHandlers } from '../health.ts';
 import { KeyLanes, type Lane } from './key-lanes.ts';
 import type { Message } from '../message.ts';
@@ -34,6 +34,15 @@ export interface RunOptions extends CommonRunOptions {
 export type MessageHandler<M> = (message: M, context: HandlerContext) => unknown;
 type AnyMessage = Message<unknown, unknown>;
 
+/** A message whose deserializer is asynchronous. */
+interface Deserializing {
+  readonly message: Promise<AnyMessage>;
+  /** Applies the processing timeout. */
+  readonly call: HandlerCall;
+  /** Set once the message has given up its slot. */
+  waited?: Promise<unknown>;
+}
+
 export class HandlerRun {
   readonly #runtime: ConsumerRuntime;
   readonly #handler: MessageHandler<AnyMessage>;
@@ -46,8 +55,7 @@ export class HandlerRun {
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
   readonly #decoder: RecordDecoder<RecordLease>;
-  /** The calls that apply the processing timeout to asynchronous deserializers. */
-  readonly #deserializing = new Map<RecordLease, HandlerCall>();
+  readonly #deserializing = new Map<RecordLease, Deserializing>();
   #isLaneNext = false;
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: MessageHandler<never>, options: RunOptions) {
@@ -60,7 +68,12 @@ export class HandlerRun {
     this.#readAhead = this.#orderBy === 'partition' ? undefined : new ReadAhead(runtime.buffers, now);
     this.#loop = new RunLoop(cluster, runtime, options);
     this.#failures = new FailurePolicy(cluster, runtime, this.#loop, options);
-    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd, this.#backOffDeserializer);
+    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd, {
+      onRetry: (lease) => this.#deserializing.get(lease)?.call.onProgress(),
+      onWaiting: (lease) => this.#freeSlotOfDeserializer(lease),
+      // With read-ahead, thousands of keys can be retrying.
+      backoff: this.#readAhead && defaultBackoff,
+    });
   }
 
   async run(): Promise<void> {
@@ -132,22 +145,25 @@ export class HandlerRun {
   }
 
   async #awaitDeserializer(lease: RecordLease, message: Promise<AnyMessage>): Promise<AnyMessage> {
-    this.#deserializing.set(lease, this.#runtime.handlers.begin(lease));
-    try {
-      return await message;
-    } finally {
-      this.#deserializing.get(lease)?.end();
-      this.#deserializing.delete(lease);
+    const state: Deserializing = { message, call: this.#runtime.handlers.begin(lease) };
+    this.#deserializing.set(lease, state);
+    await message.catch(() => undefined);
+    this.#deserializing.delete(lease);
+    state.call.end();
+    if (state.waited !== undefined) {
+      await state.waited;
+      if (!(await this.#loop.backOff(lease, 0))) throw new Interrupted(undefined);
     }
+    return await message;
   }
 
-  /** Like a handler's backoff, a deserializer's takes no slot and has no processing timeout. */
-  readonly #backOffDeserializer = async (lease: RecordLease, delayMs: Millis): Promise<BatchRecord> => {
+  /** A deserializer that is slow or has failed continues without a slot, so that it delays only its own key. */
+  #freeSlotOfDeserializer(lease: RecordLease): BatchRecord {
+    const state = must(this.#deserializing.get(lease));
     this.#readAhead?.hold(lease);
-    this.#deserializing.get(lease)?.end();
-    if (await this.#loop.backOff(lease, delayMs)) this.#deserializing.set(lease, this.#runtime.handlers.begin(lease));
+    state.waited ??= this.#loop.withoutSlot(state.message.catch(() => undefined));
     return lease.records[0];
-  };
+  }
 
   #call(lease: RecordLease, message: AnyMessage, attempt: number): Promise<unknown> {
     const { handlers, traceScope } = this.#runtime;
