@@ -120,20 +120,21 @@ describe.each(['oneBroker', 'threeBrokers'] as const)(
       expect(pageErrors.splice(0)).toEqual([]);
     });
 
-    test.runIf(kind === 'oneBroker')('a retry after a restart of the broker is refused once', async () => {
-      await kafka.admin.createTopics({ restarted: { partitions: 1 } });
-      const count = async (): Promise<number> => (await cluster.records('restarted')).length;
-      const button = await open({ path: 'topics/restarted', open: 'Produce record', confirm: 'Produce' });
+    const losses = kind === 'oneBroker' ? ['lost-connection', 'bad-gateway'] : [];
+    test.each(losses)('a retry after a %s and a restart of the broker is refused once', async (name) => {
+      await kafka.admin.createTopics({ [name]: { partitions: 1 } });
+      const count = async (): Promise<number> => (await cluster.records(name)).length;
+      const button = await open({ path: `topics/${name}`, open: 'Produce record', confirm: 'Produce' });
       await page.route('**/api/**', async (route) => {
         if (!isChange(route.request())) return await route.fallback();
         await route.fetch();
-        return await route.abort();
+        return await (name === 'bad-gateway' ? route.fulfill({ status: 502, body: 'Bad Gateway' }) : route.abort());
       });
       await button.press('Enter');
       await page.getByText('may or may not have been applied').waitFor();
       await page.unrouteAll({ behavior: 'ignoreErrors' });
       await cluster.restart(1);
-      await expect.poll(() => api('GET', '/topics/restarted'), patiently).toBeDefined();
+      await expect.poll(() => api('GET', `/topics/${name}`), patiently).toBeDefined();
       expect([await submit(button), await count()]).toEqual([409, 1]);
       await page.getByText('Check the result before you submit').waitFor();
       expect(await submit(button)).toBeLessThan(300);

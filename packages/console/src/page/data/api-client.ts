@@ -56,8 +56,7 @@ export async function request(path: string, question: ApiRequest = {}): Promise<
   };
   const response = await fetch(`api${path}`, options).catch((error: unknown) => {
     if ((error as Error).name !== 'TimeoutError') signal?.throwIfAborted();
-    const detail = 'Cannot reach the broker that serves this console. Check your network, and that it is running.';
-    throw new ProblemError({ title: error instanceof Error ? error.message : 'UNREACHABLE', status: 0, detail });
+    throw new ProblemError(unreachable(error instanceof Error ? error.message : 'UNREACHABLE'));
   });
   instance = response.headers.get(instanceHeader) ?? instance;
   if (response.ok) return response;
@@ -69,9 +68,15 @@ export async function request(path: string, question: ApiRequest = {}): Promise<
   throw new ProblemError(
     await response.json().then(
       (problem: Problem) => problem,
-      () => unknown,
+      // A reverse proxy responds like this if it gets no response from the broker.
+      () => ([502, 503, 504].includes(response.status) ? unreachable(`HTTP ${response.status}`) : unknown),
     ),
   );
+}
+
+function unreachable(title: string): Problem {
+  const detail = 'Cannot reach the broker that serves this console. Check your network, and that it is running.';
+  return { title, status: 0, detail };
 }
 
 export function problemOf(error: unknown): Problem {

@@ -1,7 +1,7 @@
 /** Sends the requests that change the cluster. Each applies only to the state that was shown, and at most once. */
 import { useContext, useRef } from 'preact/hooks';
 import { expectedHeader, idempotencyHeader, instanceHeader, unknownOutcome } from '../../core/conditions.ts';
-import { fetchJson, latestInstance, ProblemError, type ApiRequest } from './api-client.ts';
+import { fetchJson, latestInstance, ProblemError, problemOf, type ApiRequest } from './api-client.ts';
 import { ChangeScope } from './change-scope.ts';
 import { useAction, type Action } from './use-action.ts';
 
@@ -46,9 +46,10 @@ export function useSender(): <Outcome>(change: ChangeRequest) => Promise<Outcome
       lostOn.current = undefined;
       return outcome;
     } catch (error) {
-      if (error instanceof ProblemError && error.problem.title === unknownOutcome) lostOn.current = undefined;
-      if (error instanceof ProblemError && error.problem.status !== 0) throw error;
-      lostOn.current ??= instance;
+      const { title, status } = problemOf(error);
+      if (title === unknownOutcome) lostOn.current = undefined;
+      else if (status === 0 || status >= 500) lostOn.current ??= instance;
+      if (status !== 0) throw error;
       const detail =
         'No response from the broker, so the change may or may not have been applied. Check your network, and retry.';
       throw new ProblemError({ title: 'NO_RESPONSE', status: 0, detail });
