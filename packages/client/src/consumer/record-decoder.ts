@@ -4,7 +4,7 @@
  * temporary failure is retried indefinitely and reported as a health problem, so no caller can mistake it for a bad
  * record.
  */
-import { backoffMs, errorMessage, RateLimitedLog, sleep, type Backoff, type Millis } from '@tidelog/base';
+import { backoffMs, errorMessage, RateLimitedLog, sleep, type Millis } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaError } from '../kafka-error.ts';
@@ -37,10 +37,8 @@ export interface RecordDecoderOptions<Holder> {
   readonly isWanted: (holder: Holder) => boolean;
   /** Called before each backoff, so that the reader can restart its processing timeout. */
   readonly onRetry?: (holder: Holder) => void;
-  /** Called, repeatedly, once a deserializer has failed or is slow. Returns the record, or a copy that replaces it. */
-  readonly onWaiting?: (holder: Holder) => BatchRecord;
-  /** Defaults to the client's. */
-  readonly backoff?: Backoff | undefined;
+  /** Replaces the decoder's own wait before a retry. Resolves with the record, which the reader may have copied. */
+  readonly backOff?: ((holder: Holder, failures: number) => Promise<BatchRecord>) | undefined;
   /** Called periodically with the records whose deserializer is slow or failing, so that the reader can keep them. */
   readonly onDelayed?: (holders: readonly Holder[]) => void;
 }
@@ -128,16 +126,15 @@ export class RecordDecoder<Holder> {
       'retriable' in Object(err) ? '' : '. If the record is invalid, the serde must throw InvalidRecordError';
     const text = `deserialization failed; retrying${hint}`;
     this.#log.write('warn', 'retry', { partition: source.name, offset: pending.record.offset, err }, text);
+    if (this.#options.backOff !== undefined) {
+      pending.record = await this.#options.backOff(holder, failures);
+      return;
+    }
     this.#options.onRetry?.(holder);
-    this.#onWaiting(pending);
     pending.backoff ??= new AbortController();
-    const waitMs = backoffMs(failures, this.#options.backoff ?? backoff, world.random);
+    const waitMs = backoffMs(failures, backoff, world.random);
     // The caller checks whether the record is still wanted, which is the only reason for an abort.
     await sleep(world, waitMs, pending.backoff.signal).catch(() => undefined);
-  }
-
-  #onWaiting(pending: PendingRecord<Holder>): void {
-    pending.record = this.#options.onWaiting?.(pending.holder) ?? pending.record;
   }
 
   #isWanted(pending: PendingRecord<Holder>): boolean {
@@ -160,7 +157,6 @@ export class RecordDecoder<Holder> {
       this.#scheduleCheck();
       const now = this.#cluster.world.clock.monotonic();
       const delayed = [...this.#pending].filter(({ startedAt }) => now - startedAt >= checkIntervalMs);
-      for (const pending of delayed) this.#onWaiting(pending);
       if (delayed.length > 0) this.#options.onDelayed?.(delayed.map(({ holder }) => holder));
     });
   }

@@ -1,3 +1,4 @@
+import { pause } from '@tidelog/base/testing';
 import { until } from '@tidelog/net/testing';
 import { Produce } from '@tidelog/protocol';
 import { expect, test } from 'vitest';
@@ -54,23 +55,19 @@ test("a key waits for its deserializer's retry, and the other keys use its handl
   expect(handled).toBe('bcaa');
 });
 
-test('a slow deserializer gives up its slot, and takes one again for its handler', async () => {
-  const { broker } = await start('aabc');
-  const slow = Promise.withResolvers<void>();
+test('a slow deserializer keeps its slot, so that the concurrency limits the calls to its service', async () => {
+  const { broker } = await start('abcd');
+  const open = { now: 0, most: 0 };
   const deserialize = async (bytes: Buffer | null): Promise<string> => {
-    if (String(bytes) === 'a') await slow.promise;
+    open.most = Math.max(open.most, ++open.now);
+    await pause(250);
+    open.now--;
     return String(bytes);
   };
   const topics = [topic('orders', { value: { ...string, deserialize } })];
-  let events = '';
-  const handle = async ({ value }: { value: string }): Promise<void> => {
-    events += `(${value}`;
-    if (value === 'c') slow.resolve();
-    await settle();
-    events += ')';
-  };
-  await broker.kafka.consumer({ group: 'billing', topics, stopAtEnd: true }).run(handle, { orderBy: 'key' });
-  expect(events).toBe('(b)(c)(a)(a)');
+  const consumer = broker.kafka.consumer({ group: 'billing', topics, stopAtEnd: true });
+  await consumer.run(() => undefined, { orderBy: 'key', concurrency: 2 });
+  expect(open.most).toBe(2);
 });
 
 test('a dead letter that waits holds no handler slot, and a close waits for it', async () => {

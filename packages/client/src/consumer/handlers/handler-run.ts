@@ -1,5 +1,5 @@
 /** Implements `Consumer.run`: calls the handler concurrently while preserving order per partition or key. */
-import { must, type Millis } from '@tidelog/base';
+import { backoffMs, must, type Millis } from '@tidelog/base';
 import type { BatchRecord } from '@tidelog/protocol';
 import { checkChoice, checkOptions } from '../../check-options.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
@@ -7,7 +7,7 @@ import { unresponsiveAfterMs } from '../../problem-list.ts';
 import { callHandler } from '../../telemetry/tracing.ts';
 import type { ConsumerRuntime } from '../consumer-runtime.ts';
 import { defaultBackoff, FailurePolicy } from './failure-policy.ts';
-import { Interrupted, type HandlerCall, type HandlerContext } from './handler-calls.ts';
+import type { HandlerCall, HandlerContext } from './handler-calls.ts';
 import { maxReportedHandlers } from '../health.ts';
 import { KeyLanes, type Lane } from './key-lanes.ts';
 import type { Message } from '../message.ts';
@@ -34,16 +34,8 @@ export interface RunOptions extends CommonRunOptions {
 export type MessageHandler<M> = (message: M, context: HandlerContext) => unknown;
 type AnyMessage = Message<unknown, unknown>;
 
-/** A message whose deserializer is asynchronous. */
-interface Deserializing {
-  readonly message: Promise<AnyMessage>;
-  /** Applies the processing timeout. */
-  readonly call: HandlerCall;
-  /** Set once the message has given up its slot. */
-  waited?: Promise<unknown>;
-}
-
 export class HandlerRun {
+  readonly #cluster: Cluster;
   readonly #runtime: ConsumerRuntime;
   readonly #handler: MessageHandler<AnyMessage>;
   readonly #orderBy: NonNullable<RunOptions['orderBy']>;
@@ -55,12 +47,14 @@ export class HandlerRun {
   readonly #loop: RunLoop;
   readonly #failures: FailurePolicy;
   readonly #decoder: RecordDecoder<RecordLease>;
-  readonly #deserializing = new Map<RecordLease, Deserializing>();
+  /** The calls that apply the processing timeout to asynchronous deserializers. */
+  readonly #deserializing = new Map<RecordLease, HandlerCall>();
   #isLaneNext = false;
 
   constructor(cluster: Cluster, runtime: ConsumerRuntime, handler: MessageHandler<never>, options: RunOptions) {
     checkOptions<RunOptions>('run', options, { ...commonRunOptionNames, orderBy: true });
     checkChoice('orderBy', options.orderBy, ['partition', 'key', 'none']);
+    this.#cluster = cluster;
     this.#runtime = runtime;
     this.#handler = handler as MessageHandler<AnyMessage>;
     this.#orderBy = options.orderBy ?? 'partition';
@@ -68,12 +62,7 @@ export class HandlerRun {
     this.#readAhead = this.#orderBy === 'partition' ? undefined : new ReadAhead(runtime.buffers, now);
     this.#loop = new RunLoop(cluster, runtime, options);
     this.#failures = new FailurePolicy(cluster, runtime, this.#loop, options);
-    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd, {
-      onRetry: (lease) => this.#deserializing.get(lease)?.call.onProgress(),
-      onWaiting: (lease) => this.#freeSlotOfDeserializer(lease),
-      // With read-ahead, thousands of keys can be retrying.
-      backoff: this.#readAhead && defaultBackoff,
-    });
+    this.#decoder = runtime.createDecoder(() => this.#loop.mustEnd, this.#backOffDeserializer);
   }
 
   async run(): Promise<void> {
@@ -145,25 +134,25 @@ export class HandlerRun {
   }
 
   async #awaitDeserializer(lease: RecordLease, message: Promise<AnyMessage>): Promise<AnyMessage> {
-    const state: Deserializing = { message, call: this.#runtime.handlers.begin(lease) };
-    this.#deserializing.set(lease, state);
-    await message.catch(() => undefined);
-    this.#deserializing.delete(lease);
-    state.call.end();
-    if (state.waited !== undefined) {
-      await state.waited;
-      if (!(await this.#loop.backOff(lease, 0))) throw new Interrupted(undefined);
+    this.#deserializing.set(lease, this.#runtime.handlers.begin(lease));
+    try {
+      return await message;
+    } finally {
+      this.#deserializing.get(lease)?.end();
+      this.#deserializing.delete(lease);
     }
-    return await message;
   }
 
-  /** A deserializer that is slow or has failed continues without a slot, so that it delays only its own key. */
-  #freeSlotOfDeserializer(lease: RecordLease): BatchRecord {
-    const state = must(this.#deserializing.get(lease));
+  /** Like a handler's backoff, a deserializer's takes no slot and has no processing timeout. */
+  readonly #backOffDeserializer = async (lease: RecordLease, failures: number): Promise<BatchRecord> => {
+    const { backoff, world } = this.#cluster;
+    // With read-ahead, thousands of keys can be retrying.
+    const delayMs = backoffMs(failures, this.#readAhead === undefined ? backoff : defaultBackoff, world.random);
     this.#readAhead?.hold(lease);
-    state.waited ??= this.#loop.withoutSlot(state.message.catch(() => undefined));
+    this.#deserializing.get(lease)?.end();
+    if (await this.#loop.backOff(lease, delayMs)) this.#deserializing.set(lease, this.#runtime.handlers.begin(lease));
     return lease.records[0];
-  }
+  };
 
   #call(lease: RecordLease, message: AnyMessage, attempt: number): Promise<unknown> {
     const { handlers, traceScope } = this.#runtime;

@@ -115,11 +115,8 @@ export class RunLoop {
     return !lease.isStale && !this.mustEnd;
   }
 
-  /**
-   * Frees the caller's slot until the work has ended. The run waits for the work. The caller may then exceed the
-   * concurrency, so it must call `backOff` before any application code.
-   */
-  async withoutSlot(work: Promise<unknown>): Promise<void> {
+  /** Frees the caller's slot until the work has ended, and so must the caller then. The run waits for the work. */
+  async withoutSlot(work: Promise<void>): Promise<void> {
     this.#waiting++;
     this.onEnded();
     try {
