@@ -128,7 +128,9 @@ describe.each(['oneBroker', 'threeBrokers'] as const)(
       await page.route('**/api/**', async (route) => {
         if (!isChange(route.request())) return await route.fallback();
         await route.fetch();
-        return await (name === 'bad-gateway' ? route.fulfill({ status: 502, body: 'Bad Gateway' }) : route.abort());
+        return await (name === 'bad-gateway'
+          ? route.fulfill({ status: 502, json: { message: 'Bad Gateway' } })
+          : route.abort());
       });
       await button.press('Enter');
       await page.getByText('may or may not have been applied').waitFor();

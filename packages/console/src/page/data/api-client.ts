@@ -60,18 +60,13 @@ export async function request(path: string, question: ApiRequest = {}): Promise<
   });
   instance = response.headers.get(instanceHeader) ?? instance;
   if (response.ok) return response;
-  const unknown = {
-    title: response.statusText,
-    status: response.status,
-    detail: 'The broker returned an invalid response.',
-  };
-  throw new ProblemError(
-    await response.json().then(
-      (problem: Problem) => problem,
-      // A reverse proxy responds like this if it gets no response from the broker.
-      () => ([502, 503, 504].includes(response.status) ? unreachable(`HTTP ${response.status}`) : unknown),
-    ),
-  );
+  const problem = (await response.json().catch(() => undefined)) as Partial<Problem> | null | undefined;
+  if (problem?.status === response.status && typeof problem.detail === 'string')
+    throw new ProblemError(problem as Problem);
+  const { status, statusText: title } = response;
+  // A reverse proxy responds like this if it gets no response from the broker.
+  if ([502, 503, 504].includes(status)) throw new ProblemError(unreachable(`HTTP ${status}`));
+  throw new ProblemError({ title, status, detail: 'The broker returned an invalid response.' });
 }
 
 function unreachable(title: string): Problem {
