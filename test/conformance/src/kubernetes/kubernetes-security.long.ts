@@ -48,7 +48,9 @@ test('TLS and SASL can be enabled on an existing release', requireKubernetes, as
   await release.follow('Securing an existing release');
   const securedLoad = await startLoad(release, 'secured');
   const withoutSecurity = 'tls.secretName=,sasl.secretName=,authorization.enabled=false';
-  await expect(release.upgrade(withoutSecurity)).rejects.toThrow('The upgrade was rejected');
+  await expect(release.upgrade(withoutSecurity)).rejects.toThrow('networkPolicy.clients must be set');
+  const withoutPolicy = `${withoutSecurity},networkPolicy.enabled=false`;
+  await expect(release.upgrade(withoutPolicy)).rejects.toThrow('The upgrade was rejected');
   await plaintextLoad.verify();
   await securedLoad.verify();
 });
