@@ -14,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFailed, test } from 'vitest';
 import { pricedOrders, prices, sales } from '../../../../examples/stateful-processing/sales.ts';
 import type { Receipt } from '../shop/services/environment.ts';
-import { ShopCluster } from '../shop/shop-cluster.ts';
+import { metricsToken, ShopCluster } from '../shop/shop-cluster.ts';
 import { catalog, installShop, Shop } from '../shop/shop.ts';
 import { Timeline } from '../shop/timeline.ts';
 import { Prometheus } from '../support/prometheus.ts';
@@ -33,6 +33,7 @@ const permissions = {
   checkout: ['--operation Write --topic item-orders'],
   sales: [
     '--operation Read --topic item-orders --topic item-prices --group sales',
+    '--operation DescribeConfigs --topic item-prices',
     '--operation Write --topic priced-orders --transactional-id sales-1 --transactional-id sales-2',
     '--operation Read --operation Write --operation DescribeConfigs --operation Create --topic sales-per-minute',
   ],
@@ -155,7 +156,7 @@ test('an ordinary week has exact totals, and no warning outside its faults', opt
   const project = await installShop(directory.path);
   await using cluster = await ShopCluster.prepare(project);
   await cluster.start();
-  await using prometheus = await Prometheus.start(cluster.processes, { timing: 'production' });
+  await using prometheus = await Prometheus.start(cluster.processes, { timing: 'production', token: metricsToken });
   using shop = new Shop(project, cluster, timeline);
   try {
     for (const [title, day] of Object.entries(days)) {

@@ -24,6 +24,8 @@ const housekeeping = {
   'metadata.log.max.snapshot.interval.ms': 60_000,
 };
 
+export const metricsToken = 'the-token-of-the-shop-prometheus';
+
 export class ShopCluster implements AsyncDisposable {
   readonly processes: ProcessCluster;
   readonly registryUrls: string[] = [];
@@ -46,6 +48,7 @@ export class ShopCluster implements AsyncDisposable {
       ...securitySettings(project),
       ...replicationSettings(3),
       ...housekeeping,
+      'http.metrics.names.token': metricsToken,
       'remote.storage.url': pathToFileURL(join(project, 'bucket')).href,
     };
     mkdirSync(join(project, 'bucket'));

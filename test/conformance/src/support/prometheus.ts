@@ -24,6 +24,8 @@ interface Series {
 interface PrometheusOptions {
   /** `fast` scrapes every second and shortens the alerts' delays. `production` has the timing of deploy/. */
   readonly timing?: 'fast' | 'production';
+  /** The bearer token for scrapes. */
+  readonly token?: string;
 }
 
 export class Prometheus implements AsyncDisposable {
@@ -38,7 +40,8 @@ export class Prometheus implements AsyncDisposable {
     this.#child = spawn('prometheus', [...args, `--web.listen-address=127.0.0.1:${port}`], { stdio: 'ignore' });
   }
 
-  static async start(cluster: ProcessCluster, { timing = 'fast' }: PrometheusOptions = {}): Promise<Prometheus> {
+  static async start(cluster: ProcessCluster, options: PrometheusOptions = {}): Promise<Prometheus> {
+    const { timing = 'fast', token } = options;
     const directory = mkdtempSync(join(tmpdir(), 'tidelog-prometheus-'));
     const rules = readFileSync(join(import.meta.dirname, '../../../../deploy/alerts.yml'), 'utf8');
     // Shorten the `for` durations of up to a minute, and keep their order, which decides what an alert suppresses.
@@ -58,10 +61,11 @@ export class Prometheus implements AsyncDisposable {
         container: 'kafka',
       },
     }));
+    const authorization = token === undefined ? undefined : { credentials: token };
     const config = {
       global: { scrape_interval: interval, evaluation_interval: interval },
       rule_files: ['alerts.yml'],
-      scrape_configs: [{ job_name: 'tidelog', static_configs: targets }],
+      scrape_configs: [{ job_name: 'tidelog', static_configs: targets, authorization }],
     };
     writeFileSync(join(directory, 'prometheus.yml'), JSON.stringify(config));
     const [port = 0] = await freePorts(1);
