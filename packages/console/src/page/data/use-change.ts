@@ -10,6 +10,8 @@ export interface ChangeRequest extends Pick<ApiRequest, 'body' | 'signal'> {
   readonly path: string;
   /** The state that the form has shown. The API rejects the change if it differs. */
   readonly expected?: Readonly<Record<string, unknown>> | undefined;
+  /** True if the cluster itself prevents a duplicate, so that a retry is safe on any broker. */
+  readonly isRepeatable?: boolean;
 }
 
 /** Without a time limit, a paused broker would keep a dialog open permanently. */
@@ -24,12 +26,13 @@ export function useSender(): <Outcome>(change: ChangeRequest) => Promise<Outcome
   /** The server that may have applied an attempt without a response. */
   const lostOn = useRef<string>(undefined);
   const scope = useContext(ChangeScope);
-  return async <Outcome>({ path, method, body, expected, signal }: ChangeRequest): Promise<Outcome> => {
+  return async <Outcome>(change: ChangeRequest): Promise<Outcome> => {
+    const { path, method, body, expected, signal, isRepeatable = false } = change;
     const isInScope = scope !== undefined && `${path}/`.startsWith(`${scope.path}/`);
     const facts = JSON.stringify({ ...(isInScope && { topicId: scope.topicId }), ...expected });
     const headers = {
       [idempotencyHeader]: (key.current ??= newKey()),
-      ...(lostOn.current !== undefined && { [instanceHeader]: lostOn.current }),
+      ...(lostOn.current !== undefined && !isRepeatable && { [instanceHeader]: lostOn.current }),
       // A header can have only ASCII characters.
       [expectedHeader]: facts.replaceAll(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`),
     };

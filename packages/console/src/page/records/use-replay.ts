@@ -38,7 +38,7 @@ export function useReplay({ source, sourceId, target, filters: selection }: Repl
     load: (url, signal) => fetchJson(url, { method: 'POST', body: query, signal }),
   });
   const { state, targetId: topicId } = status ?? {};
-  const end = { method: 'POST', path: `${path}/end`, body: query, expected: { topicId } } as const;
+  const end = { method: 'POST', path: `${path}/end`, body: query, expected: { topicId }, isRepeatable: true } as const;
   const restart = useAction<void, unknown>(
     () => send(end),
     () => setRestarts(restarts + 1),
@@ -52,7 +52,8 @@ export function useReplay({ source, sourceId, target, filters: selection }: Repl
         once: state && { selection, lastCommit: state.lastCommit },
         onRejected: skipsRejected ? 'skip' : 'stop',
       };
-      const result = await send<Replayed>({ method: 'POST', path, body, expected: { topicId }, signal });
+      const isRepeatable = state !== undefined;
+      const result = await send<Replayed>({ method: 'POST', path, body, expected: { topicId }, signal, isRepeatable });
       const rejected = result.rejected?.map(({ partition, offset, reason }) => ({
         id: `${partition}@${offset}`,
         reason,
