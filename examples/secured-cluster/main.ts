@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { Kafka, type KafkaError } from '@tidelog/client';
 
 const port = Number(process.env['PORT'] ?? 19_092);
+const controllerPort = Number(process.env['CONTROLLER_PORT'] ?? port + 1);
 const passwords = { admin: randomUUID(), shop: randomUUID() };
 const cwd = mkdtempSync(join(tmpdir(), 'secured-cluster-'));
 const tidelog = join(import.meta.dirname, '../node_modules/tidelog/bin/tidelog.mjs');
@@ -14,8 +15,8 @@ execFileSync(process.execPath, [tidelog, 'security', 'certs', 'dev'], { cwd });
 writeFileSync(join(cwd, 'users'), `admin=${passwords.admin}\n`, { mode: 0o600 });
 const env = {
   ...process.env,
-  KAFKA_LISTENERS: `CLIENTS://localhost:${port},CONTROLLER://localhost:${port + 1}`,
-  KAFKA_CONTROLLER_QUORUM_VOTERS: `1@localhost:${port + 1}`,
+  KAFKA_LISTENERS: `CLIENTS://localhost:${port},CONTROLLER://localhost:${controllerPort}`,
+  KAFKA_CONTROLLER_QUORUM_VOTERS: `1@localhost:${controllerPort}`,
 };
 const config = join(import.meta.dirname, 'server.properties');
 const broker = spawn(process.execPath, [tidelog, 'server', config], {

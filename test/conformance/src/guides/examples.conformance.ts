@@ -73,8 +73,9 @@ test('application-tests', async () => {
 });
 
 test('secured-cluster', async () => {
-  const [port] = await freePorts(1);
-  expect((await runExample('secured-cluster', { PORT: String(port) })).split('\n')).toEqual([
+  const [port, controllerPort] = await freePorts(2);
+  const environment = { PORT: String(port), CONTROLLER_PORT: String(controllerPort) };
+  expect((await runExample('secured-cluster', environment)).split('\n')).toEqual([
     'shop writes to orders: allowed',
     'shop writes to salaries: TOPIC_AUTHORIZATION_FAILED',
     'a wrong password: SASL_AUTHENTICATION_FAILED',
