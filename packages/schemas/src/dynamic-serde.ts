@@ -6,6 +6,7 @@ import { jsonCodec } from './json/json-format.ts';
 import { protobufCodec } from './protobuf/protobuf-codec.ts';
 import { fetchReferences, type RegistryClient } from './registry-client.ts';
 import type { Schema } from './resources.ts';
+import type { RetryOptions } from './transport.ts';
 import { subjectOf, type SerdeOptions } from './typed-serde.ts';
 import { deserializer, frame } from './wire-format.ts';
 
@@ -27,11 +28,11 @@ export interface DynamicSerdeOptions {
 }
 
 export function dynamicSerde(client: RegistryClient, options: DynamicSerdeOptions): Serde<string> {
-  async function codecOf(schema: Schema, id: number) {
-    if (schema.schemaType === 'AVRO') return avroCodec(schema.schema, await fetchReferences(client, schema));
-    if (schema.schemaType === 'JSON') return jsonCodec(schema.schema, await fetchReferences(client, schema));
-    const serialized = await client.getSchema(id, { format: 'serialized' });
-    const imports = await fetchReferences(client, schema, { format: 'serialized' });
+  async function codecOf(schema: Schema, id: number, retry: RetryOptions = {}) {
+    if (schema.schemaType === 'AVRO') return avroCodec(schema.schema, await fetchReferences(client, schema, retry));
+    if (schema.schemaType === 'JSON') return jsonCodec(schema.schema, await fetchReferences(client, schema, retry));
+    const serialized = await client.getSchema(id, { ...retry, format: 'serialized' });
+    const imports = await fetchReferences(client, schema, { ...retry, format: 'serialized' });
     return protobufCodec(serialized.schema, imports, options.message);
   }
   const writers = cached(async (subject: string) => {
@@ -43,8 +44,8 @@ export function dynamicSerde(client: RegistryClient, options: DynamicSerdeOption
   return {
     usesRegistry: true,
     serialize: (text, context) => andThen(writers(subjectOf(options, context)), (write) => write(text)),
-    deserialize: deserializer(client, async (writer, id) => {
-      const codec = await codecOf(writer, id);
+    deserialize: deserializer(client, async (writer, id, retry) => {
+      const codec = await codecOf(writer, id, retry);
       return (payload) => codec.decode(payload);
     }),
   };

@@ -1,13 +1,19 @@
 /** The REST API of a schema registry. */
 import type { CompatibilityResult, RegistryConfig, RegistryMode, Schema, SchemaVersion } from './resources.ts';
-import { SchemaRegistryError, Transport, type Request, type SchemaRegistryOptions } from './transport.ts';
+import {
+  SchemaRegistryError,
+  Transport,
+  type Request,
+  type RetryOptions,
+  type SchemaRegistryOptions,
+} from './transport.ts';
 
 interface ListOptions {
   /** Includes soft-deleted subjects and versions. */
   readonly deleted?: boolean | undefined;
 }
 
-interface FormatOptions {
+interface ReadOptions extends RetryOptions {
   /** Returns a Protobuf schema as a base64 `FileDescriptorProto`. */
   readonly format?: 'serialized' | undefined;
 }
@@ -80,15 +86,16 @@ export class RegistryClient {
   getVersion(
     subject: string,
     version: number | 'latest' = 'latest',
-    { deleted, format }: ListOptions & FormatOptions = {},
+    { deleted, format, onRetry }: ListOptions & ReadOptions = {},
   ): Promise<SchemaVersion> {
     const path = ['subjects', subject, 'versions', version];
-    return this.#schema({ method: 'GET', path, query: { deleted, format }, expects: isVersion });
+    return this.#schema({ method: 'GET', path, query: { deleted, format }, expects: isVersion, onRetry });
   }
 
   /** Returns the schema with an ID. Fails with error code 40403 if there is none. */
-  getSchema(id: number, { format }: FormatOptions = {}): Promise<Schema> {
-    return this.#schema({ method: 'GET', path: ['schemas', 'ids', id], query: { format }, expects: hasSchema });
+  getSchema(id: number, { format, onRetry }: ReadOptions = {}): Promise<Schema> {
+    const path = ['schemas', 'ids', id];
+    return this.#schema({ method: 'GET', path, query: { format }, expects: hasSchema, onRetry });
   }
 
   /**
@@ -203,7 +210,7 @@ const maxReferences = 1000;
 export async function fetchReferences(
   client: RegistryClient,
   root: Pick<Schema, 'references'>,
-  { format }: FormatOptions = {},
+  { format, onRetry }: ReadOptions = {},
 ): Promise<NamedSchema[]> {
   const seen = new Set<string>();
   const found: NamedSchema[] = [];
@@ -212,7 +219,7 @@ export async function fetchReferences(
       if (seen.has(name)) continue;
       seen.add(name);
       if (seen.size > maxReferences) throw new Error(`The schema has more than ${maxReferences} references`);
-      const referenced = await client.getVersion(subject, version, { deleted: true, format });
+      const referenced = await client.getVersion(subject, version, { deleted: true, format, onRetry });
       await visit(referenced);
       found.push({ name, schema: referenced.schema });
     }

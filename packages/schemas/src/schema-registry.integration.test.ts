@@ -410,6 +410,37 @@ describe('during an outage', () => {
     expect([outcomes, remaining]).toEqual([[max], []]);
   });
 
+  test("the registry client's backoff holds no handler slot, and the waiting records follow later", async () => {
+    await using kafka = client();
+    const proxy = await startProxy();
+    const value = new SchemaRegistry({ url: proxy.url, attempts: 1000 }).dynamic();
+    const known = await encode(registry.avro('int'), 'known', 1);
+    const unknown = await encode(registry.avro('string'), 'unknown', 'late');
+    await decode(value, known);
+    proxy.fault = outages['status 503'];
+    const records = [unknown, unknown, known].map((bytes, key) => ({ key: `${key}`, value: bytes, partition: 0 }));
+    await kafka.producer().send('slots', records);
+    const values: string[] = [];
+    const consumer = kafka.consumer({ group: 'slots', topics: [topic('slots', { value })] });
+    void consumer.run((one) => void values.push(one.value), { orderBy: 'key' });
+    await eventually(() => expect(values).toEqual(['1']));
+    proxy.fault = undefined;
+    await eventually(() => expect(values).toEqual(['1', '"late"', '"late"']));
+  });
+
+  test('only a caller that retries gets the first failure of a shared load, and none after a failover', async () => {
+    const bytes = await encode(registry.avro('int'), 'known', 1);
+    const retried = { ...valueOf('any'), isRetried: true };
+    const proxy = await startProxy(outages['status 503']);
+    const failingOver = new SchemaRegistry([proxy.url, cluster.schemaRegistryUrl]).avro('int');
+    expect(await failingOver.deserialize(bytes, retried)).toBe(1);
+    const serde = new SchemaRegistry({ url: proxy.url, attempts: 1000 }).avro('int');
+    const patient = decode(serde, bytes);
+    await expect(serde.deserialize(bytes, retried)).rejects.toMatchObject({ status: 503, retriable: true });
+    proxy.fault = undefined;
+    expect([await patient, serde.deserialize(bytes, retried)]).toEqual([1, 1]);
+  });
+
   test('send fails with the reason, and succeeds after the outage', async () => {
     await using kafka = client();
     const proxy = await startProxy(outages['status 503']);

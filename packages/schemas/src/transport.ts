@@ -55,7 +55,13 @@ export class SchemaRegistryError extends Error {
 
 brandErrorClasses({ SchemaRegistryError });
 
-export interface Request {
+/** An option of the requests that a deserializer makes. */
+export interface RetryOptions {
+  /** Called before each backoff, when the request has failed at every URL. */
+  readonly onRetry?: ((error: unknown) => void) | undefined;
+}
+
+export interface Request extends RetryOptions {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** The path's segments, before percent-encoding. */
   readonly path: readonly (string | number | undefined)[];
@@ -106,8 +112,9 @@ export class Transport {
         const isRetriable = error instanceof SchemaRegistryError && error.retriable;
         if (!isRetriable) this.#preferred = index;
         if (!isRetriable || attempt >= attempts * length) throw error;
+        if (attempt % length !== 0) continue;
+        request.onRetry?.(error);
       }
-      if (attempt % length !== 0) continue;
       const backoffMs = Math.min(1000, 50 * 2 ** (attempt / length)) * (1 - 0.2 * Math.random());
       await new Promise<void>((resolve) => void realTime.after(backoffMs, resolve));
     }

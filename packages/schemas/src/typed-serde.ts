@@ -3,7 +3,7 @@ import { andThen, type MaybePromise, type Serde, type SerdeContext } from '@tide
 import { cached } from './cache.ts';
 import { undefinedFor, type RegistryClient } from './registry-client.ts';
 import type { Schema, SchemaReference, SchemaType, SchemaVersion } from './resources.ts';
-import { deserializer, frame, type Decoder } from './wire-format.ts';
+import { deserializer, frame, type DecoderLoader } from './wire-format.ts';
 
 /** The options of `registry.avro`, `registry.protobuf` and `registry.json`. */
 export interface SerdeOptions {
@@ -34,7 +34,7 @@ export interface Format<T, Input> {
   encode(value: Input, context?: SerdeContext): MaybePromise<Uint8Array>;
   /** Returns a function like `encode` for another schema. It throws for a value that does not fit that schema. */
   encoderOf(latest: SchemaVersion): Promise<(value: Input, context?: SerdeContext) => MaybePromise<Uint8Array>>;
-  decoderOf(writer: Schema, id: number): MaybePromise<Decoder<T>>;
+  readonly decoderOf: DecoderLoader<T>;
 }
 
 export function subjectOf({ subject }: Pick<SerdeOptions, 'subject'>, context: SerdeContext): string {
@@ -72,8 +72,8 @@ export function typedSerde<T, Input>(
       // Encoding comes first, so that an invalid value registers nothing.
       return andThen(format.encode(value, context), (payload) => andThen(ids(subject), (id) => frame(id, payload)));
     },
-    deserialize: deserializer(client, (writer, id) => {
-      if (writer.schemaType === schemaType) return format.decoderOf(writer, id);
+    deserialize: deserializer(client, (writer, id, retry) => {
+      if (writer.schemaType === schemaType) return format.decoderOf(writer, id, retry);
       return () => {
         throw new Error(`expected a schema of type ${schemaType}, got ${writer.schemaType}`);
       };

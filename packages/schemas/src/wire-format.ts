@@ -7,14 +7,18 @@ import {
   present,
   type MaybePromise,
   type Serde,
+  type SerdeContext,
 } from '@tidelog/client/serde';
 import { cached } from './cache.ts';
 import type { RegistryClient } from './registry-client.ts';
 import type { Schema } from './resources.ts';
-import { SchemaRegistryError } from './transport.ts';
+import { SchemaRegistryError, type RetryOptions } from './transport.ts';
 
 /** Decodes a payload without any request. It throws only if the payload is invalid. */
 export type Decoder<T> = (payload: Buffer) => MaybePromise<T>;
+
+/** Loads the decoder for a schema ID. It passes the options to its requests. */
+export type DecoderLoader<T> = (writer: Schema, id: number, options: RetryOptions) => MaybePromise<Decoder<T>>;
 
 const prefixBytes = 5;
 const schemaNotFound = 40403;
@@ -30,18 +34,25 @@ export function frame(id: number, payload: Uint8Array): Buffer {
  * Creates a deserializer that caches one decoder per schema ID. This is the only place that finds a record invalid.
  * Any failure to load a decoder rejects with another error, which consumers retry.
  */
-export function deserializer<T>(
-  client: RegistryClient,
-  decoderOf: (writer: Schema, id: number) => MaybePromise<Decoder<T>>,
-): Serde<T>['deserialize'] {
+export function deserializer<T>(client: RegistryClient, decoderOf: DecoderLoader<T>): Serde<T>['deserialize'] {
+  /** For each ID that is loading, a promise that rejects once a request has to wait for a retry. */
+  const setbacks = new Map<number, Promise<never>>();
   const decoders = cached(async (id: number) => {
-    const writer = await client.getSchema(id).catch((cause: unknown) => {
-      if (!(cause instanceof SchemaRegistryError && cause.status === 404 && cause.errorCode === schemaNotFound))
-        throw cause;
-      throw new InvalidRecordError(`The registry has no schema with the record's ID ${id}`, { cause });
-    });
-    return await decoderOf(writer, id);
+    const { promise, reject: onRetry } = Promise.withResolvers<never>();
+    promise.catch(() => undefined);
+    setbacks.set(id, promise);
+    try {
+      return await decoderOf(await writerOf(client, id, { onRetry }), id, { onRetry });
+    } finally {
+      setbacks.delete(id);
+    }
   });
+  /** A caller that retries does not wait for the load's own retries, which continue without it. */
+  function decoderFor(id: number, { isRetried }: SerdeContext): MaybePromise<Decoder<T>> {
+    const decoder = decoders(id);
+    const setback = decoder instanceof Promise && isRetried === true ? setbacks.get(id) : undefined;
+    return setback === undefined ? decoder : Promise.race([decoder, setback]);
+  }
   return (nullableBytes, context) => {
     const bytes = present(nullableBytes, context);
     const id = bytes.length >= prefixBytes && bytes[0] === 0 ? bytes.readInt32BE(1) : -1;
@@ -51,7 +62,7 @@ export function deserializer<T>(
           `0x${bytes.toString('hex', 0, prefixBytes)}. A schema GUID in a record header is not supported`,
       );
     }
-    return andThen(decoders(id), (decode) => {
+    return andThen(decoderFor(id, context), (decode) => {
       try {
         return decode(bytes.subarray(prefixBytes));
       } catch (cause) {
@@ -61,4 +72,12 @@ export function deserializer<T>(
       }
     });
   };
+}
+
+function writerOf(client: RegistryClient, id: number, options: RetryOptions): Promise<Schema> {
+  return client.getSchema(id, options).catch((cause: unknown) => {
+    if (!(cause instanceof SchemaRegistryError && cause.status === 404 && cause.errorCode === schemaNotFound))
+      throw cause;
+    throw new InvalidRecordError(`The registry has no schema with the record's ID ${id}`, { cause });
+  });
 }

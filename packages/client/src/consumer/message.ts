@@ -27,8 +27,8 @@ export function recordSourceOf(topic: TypedTopic<unknown, unknown>, partition: n
     partition,
     name: `${topic.name}-${partition}`,
     assignment: Symbol('assignment'),
-    keyContext: { topic: topic.name, part: 'key' },
-    valueContext: { topic: topic.name, part: 'value' },
+    keyContext: { topic: topic.name, part: 'key', isRetried: true },
+    valueContext: { topic: topic.name, part: 'value', isRetried: true },
     parseKey: textParserOf(topic.key),
     parseValue: textParserOf(topic.value),
   };

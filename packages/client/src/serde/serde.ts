@@ -14,6 +14,11 @@ export interface SerdeContext {
   readonly topic: string;
   /** Whether the data is the record's key or its value. */
   readonly part: 'key' | 'value';
+  /**
+   * True if the caller retries a temporary failure, as consumers do. A deserializer should then reject instead of
+   * waiting for a retry of its own, because it takes a part of `concurrency` while it runs.
+   */
+  readonly isRetried?: boolean | undefined;
 }
 
 /**

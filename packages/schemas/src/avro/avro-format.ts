@@ -3,6 +3,7 @@ import { andThen, parseJsonAsWritten, stringifyExactJson } from '@tidelog/client
 import { cached } from '../cache.ts';
 import { fetchReferences, type NamedSchema, type RegistryClient } from '../registry-client.ts';
 import type { Schema } from '../resources.ts';
+import type { RetryOptions } from '../transport.ts';
 import type { Format, SerdeOptions } from '../typed-serde.ts';
 import { parseAvro, withoutComments } from './avro-parser.ts';
 import { avroReader } from './avro-reader.ts';
@@ -14,8 +15,8 @@ export function avroFormat(client: RegistryClient, given: AvroSchema, options: S
   const { references = [] } = options;
   const schema =
     typeof given === 'string' && /^\s*["[{/]/.test(given) ? withoutComments(given) : stringifyExactJson(given);
-  const typeOf = async (one: Pick<Schema, 'schema' | 'references'>) =>
-    parseAvro(one.schema, await fetchReferences(client, one));
+  const typeOf = async (one: Pick<Schema, 'schema' | 'references'>, retry?: RetryOptions) =>
+    parseAvro(one.schema, await fetchReferences(client, one, retry));
   const compile = (type: AvroType) => ({ type, write: avroWriter(type, 'value') });
   const compiled = references.length === 0 ? compile(parseAvro(schema, [])) : undefined;
   const load = cached(async () => compile(await typeOf({ schema, references })));
@@ -25,7 +26,7 @@ export function avroFormat(client: RegistryClient, given: AvroSchema, options: S
     content: () => ({ schema, references }),
     encode: (value) => andThen(own(), ({ write }) => write(value)),
     encoderOf: async (latest) => avroWriter(await typeOf(latest), 'value', { acceptsOlder: true }),
-    decoderOf: async (writer) => avroReader((await own()).type, await typeOf(writer), 'value'),
+    decoderOf: async (writer, _, retry) => avroReader((await own()).type, await typeOf(writer, retry), 'value'),
   };
 }
 

@@ -54,8 +54,8 @@ export function protobufFormat(
         throw new TypeError(`Invalid ${type.name}: the latest schema of ${latest.subject} has no field ${unknown[0]}`);
       };
     },
-    async decoderOf(_, id) {
-      const { schema } = await client.getSchema(id, { format: 'serialized' });
+    async decoderOf(_, id, retry) {
+      const { schema } = await client.getSchema(id, { ...retry, format: 'serialized' });
       const file = parseDescriptor(schema) ?? outlineOf(schema);
       return (payload) => {
         const [names, bytes] = splitPayload(file, payload);
