@@ -1,3 +1,4 @@
+import { must } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
 import { ClassicMembers, commitOffset } from '../../../testing/classic-members.ts';
 import { ConsumerMembers } from '../../../testing/consumer-members.ts';
@@ -49,9 +50,24 @@ describe.each([
     expect(stored(0)?.metadata).toBe(ranges);
   });
 
-  test('their removal does not override the offset of an open transaction', () => {
+  test.each([
+    { isCommit: true, offset: 9 },
+    { isCommit: false, offset: 5 },
+  ])('a transaction that is open during the join leaves offset $offset without them', ({ isCommit, offset }) => {
     const { harness, stored } = setUp();
-    commitOffset(harness, { ...commit, offset: 9, producer: { producerId: 7, producerEpoch: 0 } });
+    const pending = { ...commit, offset: 9, producer: { producerId: 7, producerEpoch: 0 } };
+    expect(commitOffset(harness, pending)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    expect(commitOffset(harness, pending)).toBe('NONE');
+    expect([stored(0)?.metadata, stored(2)?.metadata]).toEqual(['', ranges]);
+    join(harness, false);
+    harness.core.offsets.endTransaction(7, isCommit);
+    expect(stored(0)).toMatchObject({ offset, metadata: '' });
+  });
+
+  test('their removal does not override a pending offset that the log already has beside them', () => {
+    const { harness, stored } = setUp();
+    const value = { ...must(stored(0)), offset: 9, metadata: '' };
+    harness.core.offsets.replay({ type: 'offset', groupId: 'g', topic: 't', partition: 0, value }, 7);
     join(harness, false);
     harness.core.offsets.endTransaction(7, true);
     expect(stored(0)).toMatchObject({ offset: 9, metadata: '' });

@@ -19,6 +19,7 @@ import type { CommitInput, CommitTopic, FetchInput, OffsetDeleteRequest } from '
 import type { CommittedOffset, OffsetRecord } from '../group-records.ts';
 import type { GroupContext } from '../group-timers.ts';
 import type { OffsetRules, TypeOf } from '../group-type.ts';
+import { discardRangesOf } from './finished-ranges.ts';
 
 export type CommitResponse = ResponseInputOf<typeof OffsetCommit>;
 type WireGroup = NonNullable<ResponseInputOf<typeof OffsetFetch>['groups']>[number];
@@ -77,6 +78,12 @@ export class OffsetRequests {
         return { partitionIndex, errorCode: ErrorCode.NONE };
       }),
     }));
+    if (input.producer !== undefined) {
+      // One write cannot have both plain and transactional records, so the request's handler repeats this input.
+      const discarded = Array.from(records.values(), (record) => discardRangesOf(this.#host, record, ctx));
+      if (discarded.includes(true))
+        return ctx.replyNow(input.to, commitFailure(input.topics, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+    }
     for (const record of records.values()) {
       this.#host.offsets.replay(record, input.producer?.producerId);
       ctx.append(record, input.producer);
