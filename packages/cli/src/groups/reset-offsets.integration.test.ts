@@ -14,6 +14,16 @@ test('reset-offsets --from-file restores the offsets that --export printed', asy
   expect(await kafka.admin.committedOffsets('a,"b"')).toEqual({ orders: { 0: 1 } });
 });
 
+test('reset-offsets --to-current keeps the offset and removes its finished ranges', async () => {
+  const { kafka, run } = await startOrdersCluster();
+  const ranged = { offset: 1, metadata: `finished:1:${'A'.repeat(22)}:1:0:g` };
+  const stored = async () => (await kafka.admin.listConsumerGroupOffsets(['billing']))['billing']?.['orders']?.[0];
+  await kafka.admin.alterConsumerGroupOffsets('billing', { orders: { 0: ranged } });
+  expect(await stored()).toMatchObject(ranged);
+  await run('groups reset-offsets billing --all-topics --to-current --execute');
+  expect(await stored()).toMatchObject({ offset: 1, metadata: '' });
+});
+
 test('reset-offsets --from-file clamps offsets and rejects malformed lines', async () => {
   const { run, fileWith } = await startOrdersCluster();
   const reset = (csv: string) => run(`groups reset-offsets billing --export --from-file ${fileWith(csv)}`);
