@@ -26,7 +26,10 @@ export function avroFormat(client: RegistryClient, given: AvroSchema, options: S
     content: () => ({ schema, references }),
     encode: (value) => andThen(own(), ({ write }) => write(value)),
     encoderOf: async (latest) => avroWriter(await typeOf(latest), 'value', { acceptsOlder: true }),
-    decoderOf: async (writer, _, retry) => avroReader((await own()).type, await typeOf(writer, retry), 'value'),
+    async decoderOf(writer, _, retry) {
+      const reader = compiled?.type ?? (await typeOf({ schema, references }, retry));
+      return avroReader(reader, await typeOf(writer, retry), 'value');
+    },
   };
 }
 
