@@ -62,6 +62,7 @@ export class ConsumerStream extends Readable {
 
   constructor(runtime: ConsumerRuntime, onEnd: () => void, onFailed: (error: unknown) => void) {
     super({ objectMode: true, highWaterMark: 0 });
+    runtime.dependsOnKeyOrder = true;
     this.#runtime = runtime;
     this.#onEnd = onEnd;
     this.#onFailed = onFailed;

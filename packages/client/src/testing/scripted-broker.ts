@@ -74,6 +74,8 @@ const settleMs = 10;
 export const settle = (): Promise<void> => pause(settleMs);
 
 export class ScriptedBroker {
+  /** False makes the coordinator respond like Apache Kafka's. */
+  guardsFinishedRanges = true;
   /** The writes in the order of their responses, such as `Produce orders-0 a b` or `EndTxn abort: PRODUCER_FENCED`. */
   readonly writes: string[] = [];
   /** The group's offsets by partition name. */
@@ -288,7 +290,10 @@ export class ScriptedBroker {
 
   #groupHandlers(): BoundHandler[] {
     return [
-      this.serve(ConsumerGroupHeartbeat, 1, (request, errorCode) => this.#heartbeat(request, errorCode)),
+      this.serve(ConsumerGroupHeartbeat, 1, (request, errorCode) => ({
+        ...this.#heartbeat(request, errorCode),
+        guardsFinishedRanges: this.guardsFinishedRanges,
+      })),
       this.serve(ShareGroupHeartbeat, 1, (request, errorCode) => this.#heartbeat(request, errorCode)),
       this.serve(OffsetCommit, 9, ({ topics }, errorCode) => this.#commit(OffsetCommit, topics, errorCode)),
       this.serve(OffsetFetch, 9, ({ groups }, errorCode) => ({

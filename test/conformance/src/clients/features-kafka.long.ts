@@ -39,14 +39,14 @@ describe('on Apache Kafka', requireTools('kafka'), () => {
     expect(Object.fromEntries(table)).toEqual({ home: 2, cart: 1 });
   });
 
-  test('a consumer that orders by key repeats no finished record after a clean close', async () => {
+  test('with storeFinishedRanges, a consumer that orders by key repeats no finished record after a clean close', async () => {
     await using kafka = new Kafka(bootstrap);
     await kafka.admin.createTopics({ payments: { partitions: 1 } });
     // The stuck records fill the commit's metadata.
     const records = Array.from({ length: 30_000 }, (_, i) => ({ key: i % 2 === 0 ? 'stuck' : `${i % 99}`, value: '' }));
     await kafka.producer().send('payments', records);
     const offsets: number[] = [];
-    const first = kafka.consumer({ group: 'payer', topics: ['payments'] });
+    const first = kafka.consumer({ group: 'payer', topics: ['payments'], storeFinishedRanges: true });
     const running = first.run(
       ({ key, offset }) => (String(key) === 'stuck' ? Promise.reject(new Error('declined')) : offsets.push(offset)),
       { orderBy: 'key', attempts: Infinity },
@@ -56,6 +56,31 @@ describe('on Apache Kafka', requireTools('kafka'), () => {
     const second = kafka.consumer({ group: 'payer', topics: ['payments'], stopAtEnd: true });
     await second.run(({ offset }) => offsets.push(offset), { orderBy: 'key' });
     expect([offsets.length, new Set(offsets).size]).toEqual([30_000, 30_000]);
+  });
+
+  test.each([
+    { orderBy: 'key', protocol: 'consumer', repeated: [0, 1, 2] },
+    { orderBy: 'key', protocol: 'classic', repeated: [0, 1, 2] },
+    { orderBy: 'none', protocol: 'consumer', repeated: [0] },
+  ] as const)('by default, $orderBy and $protocol leave $repeated', async ({ orderBy, protocol, repeated }) => {
+    await using kafka = new Kafka(bootstrap);
+    const name = `${orderBy}-${protocol}`;
+    await kafka.admin.createTopics({ [name]: { partitions: 1 } });
+    await kafka.producer().send(
+      name,
+      ['stuck', 'alice', 'alice'].map((key) => ({ key, value: '' })),
+    );
+    const options = { group: name, topics: [name], protocol };
+    const first = kafka.consumer(options);
+    let finished = 0;
+    const running = first.run(({ offset }) => (offset === 0 ? Promise.reject(new Error('declined')) : finished++), {
+      orderBy,
+      attempts: Infinity,
+    });
+    await expect.poll(() => finished, { timeout: 60_000 }).toBe(2);
+    await Promise.all([first.close(), running]);
+    const messages = await Array.fromAsync(kafka.consumer({ ...options, stopAtEnd: true }));
+    expect(messages.map(({ offset }) => offset)).toEqual(repeated);
   });
 
   test('a share consumer receives a released record again', async () => {

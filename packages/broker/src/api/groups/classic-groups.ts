@@ -66,11 +66,12 @@ export const syncGroup = handler(
     if (!authorizeGroup(authorizer, context, { operation: 'READ', groupId })) {
       return syncError(ErrorCode.GROUP_AUTHORIZATION_FAILED);
     }
-    return coordinator.call<SyncResponse>(groupId, {
+    const response = await coordinator.call<SyncResponse>(groupId, {
       input: (to) => ({ type: 'sync', request, to }),
       failed: syncError,
       onCancel: (cancel) => context.onClose(cancel),
     });
+    return { ...response, guardsFinishedRanges: request.readsFinishedRanges };
   },
 );
 

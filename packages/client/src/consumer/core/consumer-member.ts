@@ -49,7 +49,7 @@ export type ConsumerMemberEffect =
   | { readonly kind: 'resolveTopicIds'; readonly topicIds: readonly Uuid[] }
   | { readonly kind: 'heartbeat'; readonly request: RequestInputOf<typeof ConsumerGroupHeartbeat> };
 
-type HeartbeatResponse = ResponseOf<typeof ConsumerGroupHeartbeat>;
+type HeartbeatResponse = Omit<ResponseOf<typeof ConsumerGroupHeartbeat>, 'guardsFinishedRanges'>;
 type Out = ConsumerMemberEffect[];
 
 const joinEpoch = 0;

@@ -79,7 +79,10 @@ export class ClassicSession implements Session {
         });
       case 'sync':
         return this.#channel.send(SyncGroup, effect.request, {
-          onResponse: (response) => driver.submit({ kind: 'synced', response }),
+          onResponse: (response) => {
+            if (response.guardsFinishedRanges) this.#host.onRangesGuarded?.();
+            driver.submit({ kind: 'synced', response });
+          },
           onNoResponse,
           timeoutMs,
         });

@@ -21,6 +21,7 @@ export interface CommitterOptions {
   readonly member: () => ConsumerGroupMetadata;
   readonly buffers: AssignedPartitions;
   readonly isTransacting: () => boolean;
+  readonly mayStoreRanges: () => boolean;
   readonly keptCommits: ReadonlySet<string> | undefined;
 }
 
@@ -195,7 +196,7 @@ export class Committer {
   }
 
   readonly #rangesOf = (buffer: PartitionBuffer, offset: number): string => {
-    return this.#storesRanges ? buffer.finishedRangesFor(offset) : '';
+    return this.#storesRanges && this.#options.mayStoreRanges() ? buffer.finishedRangesFor(offset) : '';
   };
 
   #uncommitted(

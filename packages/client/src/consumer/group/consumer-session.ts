@@ -83,6 +83,7 @@ export class ConsumerSession implements Session {
         return this.#channel.send(this.#api, effect.request, {
           onResponse: (response) => {
             if (response.errorCode === ErrorCode.NONE) this.#heartbeatIntervalMs = response.heartbeatIntervalMs;
+            if ('guardsFinishedRanges' in response && response.guardsFinishedRanges) this.#host.onRangesGuarded?.();
             driver.submit({ kind: 'heartbeatResponse', response });
           },
           onNoResponse: () => driver.submit({ kind: 'noResponse' }),

@@ -27,6 +27,8 @@ export interface SessionHost extends MemberIdentity {
   readonly revoke: (partitions: Assignment) => Promise<void>;
   readonly lose: (partitions: Assignment) => void;
   readonly onIdentity: (member: ConsumerGroupMetadata) => void;
+  /** Called when the coordinator confirms that it guards finished ranges against other clients. */
+  readonly onRangesGuarded?: () => void;
   /** Called when membership ends permanently. `error` is undefined after a normal `close`. */
   readonly onEnd: (error?: unknown) => void;
 }

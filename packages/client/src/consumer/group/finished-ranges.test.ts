@@ -8,13 +8,18 @@ import type { Consumer } from '../consumer.ts';
 import type { ConsumerOptions } from '../options.ts';
 
 /** Starts a member that has finished all records except those of the key `x`, which waits an hour for its retry. */
-async function start(letters: string, prepare?: (broker: ScriptedBroker) => void, orderBy: 'key' | 'none' = 'key') {
+async function start(
+  letters: string,
+  prepare?: (broker: ScriptedBroker) => void,
+  orderBy: 'key' | 'none' = 'key',
+  own: Partial<ConsumerOptions<string>> = {},
+) {
   const broker = await ScriptedBroker.start();
   broker.append('orders-0', letters);
   prepare?.(broker);
   const join = (options: Partial<ConsumerOptions<string>> = {}) =>
     broker.kafka.consumer({ group: 'billing', topics: ['orders'], ...options });
-  const consumer = join();
+  const consumer = join(own);
   const handled: string[] = [];
   const handle = ({ value }: { value: Buffer | null }): void => {
     if (String(value) === 'x') throw new Error('no price');
@@ -47,6 +52,41 @@ test.each(['key', 'none'] as const)(
     expect(stored()).toMatchObject({ committedOffset: 7, metadata: '' });
   },
 );
+
+test.each([
+  { isGuarded: false, orderBy: 'key', options: {}, letters: 'xab' },
+  { isGuarded: false, orderBy: 'key', options: { storeFinishedRanges: true }, letters: 'x' },
+  { isGuarded: false, orderBy: 'none', options: {}, letters: 'x' },
+  { isGuarded: true, orderBy: 'key', options: { partitions: [0] }, letters: 'xab' },
+  { isGuarded: true, orderBy: 'key', options: { partitions: [0], storeFinishedRanges: true }, letters: 'x' },
+  { isGuarded: true, orderBy: 'none', options: { storeFinishedRanges: false }, letters: 'xab' },
+] as const)(
+  'guarded $isGuarded, with orderBy $orderBy and $options, a successor gets $letters',
+  async ({ isGuarded, orderBy, options, letters }) => {
+    const prepare = (broker: ScriptedBroker): void => void (broker.guardsFinishedRanges = isGuarded);
+    const { consumer, successor } = await start('xab', prepare, orderBy, options);
+    await consumer.close();
+    expect(await successor()).toBe(letters);
+  },
+);
+
+test.each([
+  { isGuarded: true, letters: 'x' },
+  { isGuarded: false, letters: 'xa' },
+])("guarded $isGuarded, a stream's successor gets $letters", async ({ isGuarded, letters }) => {
+  const broker = Object.assign(await ScriptedBroker.start(), { guardsFinishedRanges: isGuarded });
+  broker.append('orders-0', 'xa');
+  const options = { group: 'billing', topics: ['orders'] };
+  const consumer = broker.kafka.consumer(options);
+  const stream = consumer.stream();
+  for await (const message of stream) {
+    if (String(message.value) === 'x') continue;
+    message.ack();
+    break;
+  }
+  await consumer.close();
+  expect(await readAll(broker.kafka.consumer({ ...options, stopAtEnd: true }))).toBe(letters);
+});
 
 test('a successor that finishes only some records passes the other ranges on', async () => {
   const { consumer, join, successor } = await start('xaxbxc');

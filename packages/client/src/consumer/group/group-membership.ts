@@ -30,6 +30,8 @@ export interface GroupMembershipOptions {
 }
 
 export class GroupMembership {
+  /** True once the coordinator has confirmed that it removes finished ranges when another client joins. */
+  areRangesGuarded = false;
   readonly #options: GroupMembershipOptions;
   #state: 'member' | 'leaving' | 'outside' | 'closing' = 'outside';
   #session: Session | undefined;
@@ -107,6 +109,7 @@ export class GroupMembership {
         rebalancer.lose(partitions);
       },
       onIdentity: (metadata) => (this.#metadata = metadata),
+      onRangesGuarded: () => (this.areRangesGuarded = true),
       onEnd: (error) => this.#onSessionEnded(protocol, error),
     };
     const classic = { assignors: options.rawAssignors ?? assignors, sessionTimeoutMs, heartbeatIntervalMs };

@@ -23,8 +23,9 @@ export interface RunOptions extends CommonRunOptions {
    * `'key'`, messages without a key are unordered.
    *
    * The committed offset never passes the first unprocessed message. The commit also stores which later messages have
-   * finished, so that a restart or rebalance does not repeat them. A partition stops reading ahead, and `health()`
-   * reports it, once 2,000 to 12,000 of its messages are unfinished or the waiting ones fill `maxBufferedBytes`.
+   * finished, so that a restart or rebalance does not repeat them (see the consumer's `storeFinishedRanges`). A
+   * partition stops reading ahead, and `health()` reports it, once 2,000 to 12,000 of its messages are unfinished or
+   * the waiting ones fill `maxBufferedBytes`.
    * @defaultValue `'partition'`
    */
   readonly orderBy?: 'partition' | 'key' | 'none' | undefined;
@@ -68,6 +69,7 @@ export class HandlerRun {
   async run(): Promise<void> {
     const runtime = this.#runtime;
     runtime.isReadingAhead = this.#readAhead !== undefined;
+    runtime.dependsOnKeyOrder ||= this.#orderBy === 'key';
     runtime.problems.set(this, (now) => this.#problems(now));
     try {
       await this.#loop.run(

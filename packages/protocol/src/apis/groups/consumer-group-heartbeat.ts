@@ -23,5 +23,9 @@ export const ConsumerGroupHeartbeat = api('ConsumerGroupHeartbeat', {
     // True if the member skips the finished ranges in a commit's metadata. This field is specific to Tidelog.
     readsFinishedRanges: boolean({ tag: 10_000 }),
   },
-  response: groupHeartbeatResponse,
+  response: {
+    ...groupHeartbeatResponse,
+    // True if the coordinator removes finished ranges before a member that ignores them reads. Specific to Tidelog.
+    guardsFinishedRanges: boolean({ tag: 10_000 }),
+  },
 });

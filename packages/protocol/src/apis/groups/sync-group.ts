@@ -31,5 +31,7 @@ export const SyncGroup = api('SyncGroup', {
     protocolType: string({ since: 5, nullable: true, default: null }),
     protocolName: string({ since: 5, nullable: true, default: null }),
     assignment: bytes(),
+    // True if the coordinator removes finished ranges before a member that ignores them reads. Specific to Tidelog.
+    guardsFinishedRanges: boolean({ since: 4, tag: 10_000, ignorable: true }),
   },
 });

@@ -67,7 +67,8 @@ export class ConsumerHeartbeat {
     const includeAssignment = isFull || isNew || hasStaleEpoch || !sameAssignment(before.assigned, after.assigned);
     if (includeAssignment && !request.readsFinishedRanges) discardFinishedRanges(this.#host, group.groupId, ctx);
     const heartbeatIntervalMs = this.#intervalOf(group, after, ctx);
-    ctx.reply(to, heartbeatResponse(after, { heartbeatIntervalMs, includeAssignment }));
+    const response = heartbeatResponse(after, { heartbeatIntervalMs, includeAssignment });
+    ctx.reply(to, request.readsFinishedRanges ? { ...response, guardsFinishedRanges: true } : response);
   }
 
   leave(group: ConsumerGroup, input: ConsumerHeartbeatInput, ctx: GroupContext): void {
