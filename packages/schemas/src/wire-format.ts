@@ -15,10 +15,10 @@ import type { Schema } from './resources.ts';
 import { SchemaRegistryError, type RetryOptions } from './transport.ts';
 
 /** Decodes a payload without any request. It throws only if the payload is invalid. */
-export type Decoder<T> = (payload: Buffer) => MaybePromise<T>;
+type Decoder<T> = (payload: Buffer) => MaybePromise<T>;
 
 /** Loads the decoder for a schema ID. It passes the options to its requests. */
-export type DecoderLoader<T> = (writer: Schema, id: number, options: RetryOptions) => MaybePromise<Decoder<T>>;
+export type DecoderLoader<T> = (writer: Schema, id: number, options?: RetryOptions) => MaybePromise<Decoder<T>>;
 
 const prefixBytes = 5;
 const schemaNotFound = 40403;
