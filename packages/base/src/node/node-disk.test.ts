@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { DiskQueues } from './node-disk-queue.ts';
 import { NodeDisk } from './node-disk.ts';
 
 const max = Number.MAX_SAFE_INTEGER;
@@ -32,12 +33,15 @@ test('an append does not wait behind a backlog of syncs', async () => {
   const fdatasync = (_fd: number, done: fs.NoParamCallback): void => void hanging.push(done);
   const spy = vi.spyOn(fs, 'fdatasync').mockImplementation(fdatasync);
   syncBuiltinESMExports();
-  vi.stubEnv('UV_THREADPOOL_SIZE', '16');
+  // An earlier test may have created the process's queues, with fewer threads than a broker has.
+  const queues = new DiskQueues(16);
+  const submit = queues.submit.bind(queues);
+  const redirect = vi.spyOn(DiskQueues.prototype, 'submit').mockImplementation(submit);
   const disk = new NodeDisk();
   const isolated = disk.isolate(path);
   onTestFinished(() => {
     isolated.close();
-    vi.unstubAllEnvs();
+    redirect.mockRestore();
     fs.rmSync(path, { recursive: true });
   });
   const file = await disk.openAsync(join(path, 'segment'), 'write');
