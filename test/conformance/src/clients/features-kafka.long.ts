@@ -39,7 +39,7 @@ describe('on Apache Kafka', requireTools('kafka'), () => {
     expect(Object.fromEntries(table)).toEqual({ home: 2, cart: 1 });
   });
 
-  test('with storeFinishedRanges, a consumer that orders by key repeats no finished record after a clean close', async () => {
+  test('with storeFinishedRanges, order by key repeats no finished record after a clean close', async () => {
     await using kafka = new Kafka(bootstrap);
     await kafka.admin.createTopics({ payments: { partitions: 1 } });
     // The stuck records fill the commit's metadata.
