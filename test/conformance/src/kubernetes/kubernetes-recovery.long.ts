@@ -69,11 +69,14 @@ test.for([true, false])(
     const load = await startLoad(release);
 
     // Stop all pods first. Otherwise one empty pod can catch up before the other has stopped, and the quorum survives.
-    await release.kubectl('delete statefulset tidelog --cascade=foreground');
+    await release.kubectl('delete statefulset tidelog --cascade=orphan');
+    // The survivor stops last. Otherwise the others can acknowledge records that only their volumes have.
+    await release.kubectl('delete pod tidelog-{1,2}');
+    await release.kubectl('delete pod tidelog-0');
     await release.kubectl('delete pvc data-tidelog-{1,2}');
     await release.upgrade('', '');
     await poll(() => release.kubectl('logs tidelog-1')).toContain('tidelog cluster quorum recover');
-    await release.follow('Lost majority');
+    process.stdout.write(await release.follow('Lost majority'));
     await poll(() => release.tidelog('topics describe --under-replicated-partitions')).not.toContain('REPLICAS');
     await load.verify();
   },
