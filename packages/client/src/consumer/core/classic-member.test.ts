@@ -90,7 +90,14 @@ class Harness {
 
   sync(partitions: Assignment | Buffer, errorCode: number = ErrorCode.NONE): string {
     const assignment = Buffer.isBuffer(partitions) ? partitions : encodeAssignment(partitions);
-    const response = { throttleTimeMs: 0, errorCode, protocolType: 'consumer', protocolName: 'range', assignment };
+    const response = {
+      throttleTimeMs: 0,
+      guardsFinishedRanges: false,
+      errorCode,
+      protocolType: 'consumer',
+      protocolName: 'range',
+      assignment,
+    };
     return this.step({ kind: 'synced', response });
   }
 
