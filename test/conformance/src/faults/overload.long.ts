@@ -122,6 +122,13 @@ test(
 
     const logged = cluster.nodes.flatMap((node) => node.output().match(/(?<="cause":")[\w-]+/g) ?? []);
     const all = new Set([...causes, ...logged]);
+    for (const node of cluster.nodes)
+      process.stdout.write(
+        node
+          .output()
+          .match(/.*network-partition.*\n/g)
+          ?.join('') ?? '',
+      );
     expect(all).toContain('node-unresponsive');
     expect(['network-partition', 'advertised-listener'].filter((cause) => all.has(cause))).toEqual([]);
     expect(causes).not.toContain('no-quorum');
@@ -172,6 +179,7 @@ async function causesOf({ bootstrap }: ProcessCluster, ...flags: string[]): Prom
   const { findings } = JSON.parse(await runProgram({ ...command, mayFail: true })) as {
     findings: { cause: string; severity: string }[];
   };
+  for (const one of findings) if (one.cause === 'network-partition') process.stdout.write(`${JSON.stringify(one)}\n`);
   const problems = findings.filter(({ severity }) => severity !== 'info').map(({ cause }) => cause);
   return problems.filter((cause) => cause !== 'logged-error');
 }
