@@ -21,6 +21,12 @@ beforeAll(async () => {
 
 afterEach(() => void vi.restoreAllMocks());
 
+function clientWith(monotonic: () => number): Kafka {
+  const world = createNodeWorld();
+  const clock = { monotonic, wall: () => world.clock.wall() };
+  return new Kafka({ brokers: shared.servers.bootstrap, world: { ...world, clock } });
+}
+
 async function sendToActive(): Promise<number> {
   await using producer = shared.kafka.producer();
   return (await producer.send(wide, { partition: active, key: 'active', value: '' })).offset;
@@ -56,11 +62,15 @@ const reads: Record<string, Read> = {
 };
 
 test.for(Object.entries(reads))('%s does not visit the idle partitions for each batch', async ([group, read]) => {
-  await using kafka = new Kafka(shared.servers.bootstrap);
+  const clock = { limit: Infinity };
+  await using kafka = clientWith(() => Math.min(performance.now(), clock.limit));
   const consumer = kafka.consumer({ group, topics: ['wide'], maxFetchWaitMs: 20 });
   let handled = Promise.withResolvers<void>();
   const reading = read(consumer, () => handled.resolve(), kafka);
   await eventually(() => expect(consumer.lag().filter(({ lag }) => lag === 0)).toHaveLength(partitions));
+  await eventually(() => expect(consumer.health().problems).toEqual([]));
+  // Otherwise every batch on a slow machine would overlap with the periodic update of the idle partitions.
+  clock.limit = performance.now();
   const idleVisits = countIdleVisits();
   const visitsPerBatch: number[] = [];
   for (let batch = 0; batch < 5; batch++) {
@@ -69,6 +79,7 @@ test.for(Object.entries(reads))('%s does not visit the idle partitions for each 
     await Promise.all([sendToActive(), handled.promise]);
     visitsPerBatch.push(idleVisits() - before);
   }
+  clock.limit = Infinity;
   // The first batch can overlap with the start, and any batch with a metadata refresh.
   expect(visitsPerBatch.slice(1)).toContain(0);
   await Promise.all([consumer.close(), reading]);
@@ -82,10 +93,8 @@ test('loading a table does not visit all partitions after each batch', async () 
 });
 
 test('the response time of idle partitions is updated periodically, not with every response', async () => {
-  const world = createNodeWorld();
-  let now = world.clock.monotonic();
-  const clock = { monotonic: () => now, wall: () => world.clock.wall() };
-  const kafka = new Kafka({ brokers: shared.servers.bootstrap, world: { ...world, clock } });
+  let now = performance.now();
+  const kafka = clientWith(() => now);
   onTestFinished(() => kafka.close());
   const consumer = kafka.consumer({ topics: ['wide'], maxFetchWaitMs: 20 });
   void consumer.run(() => undefined);
