@@ -5,7 +5,8 @@ import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
 import { must } from '@tidelog/base';
 import { pause } from '@tidelog/base/testing';
-import { Kafka } from '@tidelog/client';
+import { Kafka, routeTo } from '@tidelog/client';
+import type { DiskReport } from '@tidelog/operations';
 import { DescribeCluster, DescribeNode, Metadata, Produce, RequestHeader } from '@tidelog/protocol';
 import { createCluster } from '@tidelog/testing';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
@@ -201,6 +202,27 @@ test('a node that is at its CPU limit while it starts is not busy', async () => 
   // This covers `health.stall.ms` several times.
   await pause(1500);
   expect(await readiness()).not.toContain('of its CPU limit');
+});
+
+test('the peers of a node receive its current CPU use, also right after its start', async () => {
+  await using cluster = await BreakableCluster.start({ nodes: 2, settings: () => ({ 'health.stall.ms': 10_000 }) });
+  const { process: node, faults, httpPort } = cluster.node(1);
+  for (const id of [1, 2]) cluster.node(id).process.kill();
+  faults.isAtCpuLimit = true;
+  const started = node.start();
+  const readiness = async (): Promise<string> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).text();
+  await expect.poll(readiness, { timeout: 60_000 }).toContain('had to wait for a CPU');
+  await Promise.all([started, cluster.node(2).process.start()]);
+
+  const recentShare = async (): Promise<number | undefined> => {
+    const { diskReport } = await cluster.kafka.cluster.request(routeTo.broker(1), DescribeNode, {
+      includeDiskReport: true,
+    });
+    return (JSON.parse(String(diskReport)) as DiskReport).cpu?.recent.share;
+  };
+  expect(await recentShare()).toBeCloseTo(1);
+  faults.isAtCpuLimit = false;
+  expect(await recentShare()).toBe(0);
 });
 
 test('doctor, backup status and the console show the backup checkpoint and the size per tier', async () => {

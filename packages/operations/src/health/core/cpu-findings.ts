@@ -32,7 +32,7 @@ export function cpuFindings(examination: Examination): Finding[] {
   // A node's own findings raise the alerts, which must name a busy node only once.
   const isReported = (id: number): boolean =>
     isClusterWide(examination) || examination.reports.some(({ nodeId }) => nodeId === id);
-  return cpusOf(examination).flatMap(([nodeId, { sustained }]) => {
+  return [...new Map(cpusOf(examination))].flatMap(([nodeId, { sustained }]) => {
     if (!isAtLimit(sustained) || !isReported(nodeId)) return [];
     const { share, quotaCores } = sustained;
     const uses = `Node ${nodeId} uses ${Math.min(100, Math.round(100 * share))}% of`;
@@ -45,11 +45,11 @@ export function cpuFindings(examination: Examination): Finding[] {
   });
 }
 
-/** Returns the nodes that have recently been short of CPU. */
+/** Returns the nodes that have recently been short of CPU. The reports are not simultaneous, so each of them counts. */
 export function starvedNodes(examination: Examination): number[] {
-  return cpusOf(examination)
-    .filter(([, { recent, waitingShare }]) => isAtLimit(recent) || waitingShare >= minWaitingShare)
-    .map(([nodeId]) => nodeId);
+  const isStarved = ({ recent, waitingShare }: CpuReport): boolean =>
+    isAtLimit(recent) || waitingShare >= minWaitingShare;
+  return [...new Set(cpusOf(examination).flatMap(([nodeId, cpu]) => (isStarved(cpu) ? [nodeId] : [])))];
 }
 
 /** Mentions the nodes that are short of CPU in the findings about delays. It neither adds nor removes a finding. */
@@ -66,12 +66,10 @@ export function withCpuAdvice(findings: readonly Finding[], examination: Examina
   });
 }
 
-/** Uses a node's own report or, for a controller or a broker that the observer cannot query, that of another node. */
-function cpusOf(examination: Examination): [number, CpuReport][] {
-  const cpus = new Map<number, CpuReport>();
-  for (const { voters, brokers } of examination.reports) {
-    for (const { id, disks } of [...voters, ...brokers]) if (disks?.cpu !== undefined) cpus.set(id, disks.cpu);
-  }
-  for (const { nodeId, cpu } of examination.reports) if (cpu !== undefined) cpus.set(nodeId, cpu);
-  return [...cpus].toSorted(([a], [b]) => a - b);
+/** Returns the readings in the order of the node IDs. A node's own reading follows those that its peers received. */
+function cpusOf({ reports }: Examination): (readonly [number, CpuReport])[] {
+  const ofPeers = reports.flatMap(({ voters, brokers }) => [...voters, ...brokers]);
+  return [...ofPeers.map(({ id, disks }) => ({ nodeId: id, cpu: disks?.cpu })), ...reports]
+    .flatMap(({ nodeId, cpu }) => (cpu === undefined ? [] : [[nodeId, cpu] as const]))
+    .toSorted(([a], [b]) => a - b);
 }

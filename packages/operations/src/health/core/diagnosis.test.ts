@@ -749,6 +749,29 @@ describe('a lack of CPU', () => {
     expect(seen({ 1: timeout, 3: { kind: 'unknownHost' } })).toEqual(['network-partition 2']);
   });
 
+  test('explains a dropped handshake of a peer or of the observer', () => {
+    const probe = { kind: 'failed', message: 'read ECONNRESET' } as const;
+    const seen = (cpu: NodeReport['cpu']): string[] => {
+      const brokers = withBrokerProbes(1, { 2: probe }).brokers.map((one) => ({ ...one, wasReachable: true }));
+      const reports = [report(1), report(2, { cpu }), report(3)];
+      return [
+        ...blamed(reports.with(0, report(1, { brokers }))),
+        ...blamed([], { brokers: [broker(1), broker(2, { probe }), broker(3)], reports }),
+      ];
+    };
+    expect(seen(crowded)).toEqual(['node-unresponsive 2', 'node-unresponsive 2']);
+    expect(seen({ recent: idle, waitingShare: 0 })).toEqual(['network-partition 2', 'advertised-listener 2']);
+  });
+
+  test('explains a timeout also if it has ended before the report of the node itself', () => {
+    const during = withBrokerProbes(1, { 2: timeout });
+    const disks = { directories: [], cpu: crowded };
+    const voters = during.voters.map((one) => (one.id === 2 ? { ...one, disks } : one));
+    const afterward = report(2, { cpu: { recent: idle, waitingShare: 0 } });
+    expect(blamed([{ ...during, voters }, afterward, report(3)])).toEqual(['node-unresponsive 2']);
+    expect(blamed([during, afterward, report(3)])).toEqual(['network-partition 2']);
+  });
+
   test('explains a timeout to the active controller while another controller is stopped', () => {
     const closed = { kind: 'connectionRefused' } as const;
     const seen = (probe: ProbeResult): string[] => {

@@ -4,7 +4,8 @@
  *
  * A timeout has two explanations too: the network, or an overloaded node. For example, a probe waits behind the
  * handshakes of clients that connect together. The network is named only if the timeouts last and neither node is short
- * of CPU. That is unknown for a node that responds on none of its listeners.
+ * of CPU. That is unknown for a node that responds on none of its listeners. A lack of CPU also explains a connection
+ * that breaks, because a listener drops the handshakes that it cannot complete in time.
  */
 import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
@@ -22,7 +23,7 @@ export interface FailedLink {
   readonly cause: 'network-partition' | 'replication-stalled';
   readonly detail: string;
   readonly isTimeout: boolean;
-  /** True for a probe's timeout that an overload of either node can explain. */
+  /** True for a failed probe that an overload of either node can explain. */
   readonly mayBeOverload?: boolean;
 }
 
@@ -38,7 +39,9 @@ export function failedLinks(examination: Examination): FailedLink[] {
       if (probe === undefined || probe.kind === 'ok') return [];
       const detail = `${addressText(address)} ${behavior(probe)}`;
       const isTimeout = probe.kind === 'timeout';
-      const mayBeOverload = isTimeout && !isExplained && (timedOutMs < healingTimeoutMs || [from, to].some(mayLackCpu));
+      const isSlow = isTimeout && (timedOutMs < healingTimeoutMs || [from, to].some(mayLackCpu));
+      const isDropped = probe.kind === 'failed' && [from, to].some((id) => starved.includes(id));
+      const mayBeOverload = !isExplained && (isSlow || isDropped);
       return [{ from, to, cause: 'network-partition', detail, isTimeout, mayBeOverload }];
     }),
   );

@@ -218,7 +218,9 @@ function advertisedFinding(
 ): Finding {
   const problem = `Broker ${nodeId} is running but advertises ${addressText(address)}, which ${behavior(probe)}.`;
   // An overloaded broker serves its established connections, such as those of its peers, before a new one.
-  if (probe.kind === 'timeout' && (probe.isConnected === true || starvedNodes(examination).includes(nodeId))) {
+  const isUnserved = probe.kind === 'timeout' && probe.isConnected === true;
+  const isStarved = starvedNodes(examination).includes(nodeId);
+  if (isUnserved || (isStarved && (probe.kind === 'timeout' || probe.kind === 'failed'))) {
     const remedy = 'If this persists, check the load of the broker, its advertised.listeners and the network.';
     return finding('node-unresponsive', problem, { nodeId, remedy });
   }
