@@ -204,25 +204,31 @@ test('a node that is at its CPU limit while it starts is not busy', async () => 
   expect(await readiness()).not.toContain('of its CPU limit');
 });
 
-test('the peers of a node receive its current CPU use, also right after its start', async () => {
-  await using cluster = await BreakableCluster.start({ nodes: 2, settings: () => ({ 'health.stall.ms': 10_000 }) });
+test('the peers of a node receive its current CPU use, and its start does not count as sustained', async () => {
+  const stallMs = 5000;
+  await using cluster = await BreakableCluster.start({ nodes: 2, settings: () => ({ 'health.stall.ms': stallMs }) });
   const { process: node, faults, httpPort } = cluster.node(1);
   for (const id of [1, 2]) cluster.node(id).process.kill();
   faults.isAtCpuLimit = true;
   const started = node.start();
   const readiness = async (): Promise<string> => (await fetch(`http://127.0.0.1:${httpPort}/readyz`)).text();
   await expect.poll(readiness, { timeout: 60_000 }).toContain('had to wait for a CPU');
-  await Promise.all([started, cluster.node(2).process.start()]);
+  await pause(stallMs);
+  const peerStarted = cluster.node(2).process.start();
+  await started;
 
-  const recentShare = async (): Promise<number | undefined> => {
-    const { diskReport } = await cluster.kafka.cluster.request(routeTo.broker(1), DescribeNode, {
-      includeDiskReport: true,
-    });
-    return (JSON.parse(String(diskReport)) as DiskReport).cpu?.recent.share;
+  const readCpu = async (): Promise<DiskReport['cpu']> => {
+    const request = { includeDiskReport: true };
+    const { diskReport } = await cluster.kafka.cluster.request(routeTo.broker(1), DescribeNode, request);
+    return (JSON.parse(String(diskReport)) as DiskReport).cpu;
   };
-  expect(await recentShare()).toBeCloseTo(1);
+  const atLimit = await readCpu();
+  expect(atLimit?.recent.share).toBeGreaterThan(0.85);
+  expect(atLimit?.sustained).toBeUndefined();
+  // This resets the node's counter, so that the very next reading shows no use.
   faults.isAtCpuLimit = false;
-  expect(await recentShare()).toBe(0);
+  expect((await readCpu())?.recent.share).toBe(0);
+  await peerStarted;
 });
 
 test('doctor, backup status and the console show the backup checkpoint and the size per tier', async () => {

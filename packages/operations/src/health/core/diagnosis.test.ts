@@ -763,6 +763,15 @@ describe('a lack of CPU', () => {
     expect(seen({ recent: idle, waitingShare: 0 })).toEqual(['network-partition 2', 'advertised-listener 2']);
   });
 
+  test('explains one closed port of that node, but not of its peer', () => {
+    const seen = (from: number, to: number): string[] => {
+      const { brokers } = withBrokerProbes(from, { [to]: { kind: 'connectionRefused' } });
+      const closed = { brokers: brokers.map((one) => ({ ...one, wasReachable: true })) };
+      return blamed(ids.map((id) => report(id, { ...(id === from && closed), ...(id === 2 && { cpu: crowded }) })));
+    };
+    expect([seen(1, 2), seen(2, 1)]).toEqual([['node-unresponsive 2'], ['network-partition 1']]);
+  });
+
   test('explains a timeout also if it has ended before the report of the node itself', () => {
     const during = withBrokerProbes(1, { 2: timeout });
     const disks = { directories: [], cpu: crowded };

@@ -5,7 +5,7 @@
  * A timeout has two explanations too: the network, or an overloaded node. For example, a probe waits behind the
  * handshakes of clients that connect together. The network is named only if the timeouts last and neither node is short
  * of CPU. That is unknown for a node that responds on none of its listeners. A lack of CPU also explains a connection
- * that breaks, because a listener drops the handshakes that it cannot complete in time.
+ * that breaks, because a listener drops slow handshakes, and one closed port, because a stop then takes seconds.
  */
 import { addressText } from '@tidelog/base';
 import type { Finding } from '../../views/health.ts';
@@ -41,7 +41,8 @@ export function failedLinks(examination: Examination): FailedLink[] {
       const isTimeout = probe.kind === 'timeout';
       const isSlow = isTimeout && (timedOutMs < healingTimeoutMs || [from, to].some(mayLackCpu));
       const isDropped = probe.kind === 'failed' && [from, to].some((id) => starved.includes(id));
-      const mayBeOverload = !isExplained && (isSlow || isDropped);
+      const mayBeStopping = probe.kind === 'connectionRefused' && starved.includes(to);
+      const mayBeOverload = !isExplained && (isSlow || isDropped || mayBeStopping);
       return [{ from, to, cause: 'network-partition', detail, isTimeout, mayBeOverload }];
     }),
   );
