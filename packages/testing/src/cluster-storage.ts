@@ -2,16 +2,16 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { MemoryDisk, NodeDisk, NodeTimers, sleep, type Clock, type Disk } from '@tidelog/base';
+import { MemoryDisk, NodeDisk, NodeTimers, type Clock, type Disk } from '@tidelog/base';
 
 export interface ClusterStorage {
   /** The parent of the nodes' log directories. */
   readonly directory: string;
   /** Returns the disk that holds a path. Files outside `directory`, such as keystores, are always on the real disk. */
   diskOf(path: string): Disk;
-  /** Deletes all data. All nodes must be down. */
-  clear(): Promise<void>;
-  close(): Promise<void>;
+  /** Deletes all data. All nodes must have exited, because Windows cannot remove the directory of an open file. */
+  clear(): void;
+  close(): void;
 }
 
 const realDisk = new NodeDisk();
@@ -23,7 +23,7 @@ export function memoryStorage(clock: Clock): ClusterStorage {
   const directory = resolve(`/in-memory/cluster-${++memoryDisks}`);
   const createDisk = (): Disk => new MemoryDisk({ wall: () => clock.wall(), defer: (done) => timers.endOfTurn(done) });
   let disk = createDisk();
-  const clear = (): Promise<void> => Promise.resolve(void (disk = createDisk()));
+  const clear = (): void => void (disk = createDisk());
   return { directory, diskOf: (path) => (path.startsWith(directory) ? disk : realDisk), clear, close: clear };
 }
 
@@ -33,13 +33,9 @@ export function diskStorage(): ClusterStorage {
   const directory = mkdtempSync(join(tmpdir(), `tidelog-testing-${process.pid}-`));
   if (openDirectories.size === 0) process.on('exit', removeOpenDirectories);
   openDirectories.add(directory);
-  const clear = async (): Promise<void> => {
-    // Yield first, because in-flight thread pool operations may still create files.
-    await sleep({ timers }, 1);
-    remove(directory);
-  };
-  const close = async (): Promise<void> => {
-    await clear();
+  const clear = (): void => remove(directory);
+  const close = (): void => {
+    clear();
     openDirectories.delete(directory);
     if (openDirectories.size === 0) process.off('exit', removeOpenDirectories);
   };
@@ -50,13 +46,13 @@ export function diskStorage(): ClusterStorage {
 const openDirectories = new Set<string>();
 
 function removeOpenDirectories(): void {
-  for (const directory of openDirectories) remove(directory);
+  for (const directory of openDirectories) removeIfPossible(directory);
 }
 
 function removeAbandonedDirectories(): void {
   for (const name of readdirSync(tmpdir())) {
     const pid = /^tidelog-testing-(\d+)-/.exec(name)?.[1];
-    if (pid !== undefined && !isRunning(Number(pid))) remove(join(tmpdir(), name));
+    if (pid !== undefined && !isRunning(Number(pid))) removeIfPossible(join(tmpdir(), name));
   }
 }
 
@@ -68,6 +64,15 @@ function isRunning(pid: number): boolean {
   }
 }
 
+function removeIfPossible(directory: string): void {
+  try {
+    remove(directory);
+  } catch {
+    // The directory belongs to another user, or its files are still open. A later run tries again.
+  }
+}
+
+/** The retries wait for a virus scanner, or for a close in the thread pool. */
 function remove(directory: string): void {
-  rmSync(directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
+  rmSync(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 20 });
 }

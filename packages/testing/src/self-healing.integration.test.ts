@@ -40,9 +40,10 @@ async function startCluster(wrapHandler: (nodeId: number, handler: BoundHandler)
     return new TestNode({ ...options, wrapHandler: (handler) => wrapHandler(nodeId, handler) });
   });
   const kafka = new Kafka({ brokers: addresses.map(({ port }) => `${host}:${port}`), logger: silentLogger });
-  onTestFinished(() => {
+  onTestFinished(async () => {
     kafka.cluster.close();
     for (const node of nodes) node.kill();
+    await Promise.all(nodes.map((node) => node.exited()));
     rmSync(directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
   });
   await Promise.all(nodes.map((node) => node.start()));

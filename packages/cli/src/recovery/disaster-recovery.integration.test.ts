@@ -90,7 +90,7 @@ test('a static quorum grows from one node to three, even if the new nodes start 
 
 test('one lost disk: the node restarts empty and replicates everything again', async () => {
   await using cluster = await startCluster('static');
-  cluster.loseDisks(3);
+  await cluster.loseDisks(3);
   await cluster.start(3);
   await untilInSync(cluster);
   await expectRecords(cluster, 'a');
@@ -140,7 +140,7 @@ test('a lost broker that is not a voter counts as lost in a recovery', async () 
 test('a lost majority of a static quorum is recovered from the surviving node', async () => {
   await using cluster = await startCluster('static');
   cluster.kill(1);
-  cluster.loseDisks(2, 3);
+  await cluster.loseDisks(2, 3);
   // Nodes started by @tidelog/testing do not take the file lock that a real broker process holds.
   const { disk } = createNodeWorld();
   disk.lock(join(cluster.logDir(1), '.lock'));
@@ -166,8 +166,8 @@ test('a lost majority of a dynamic quorum is recovered, and a former voter with 
   await using kafka = cluster.client(2);
   await kafka.producer().send('newer', { value: 'only on node 2' });
   cluster.kill(2);
-  restoreOlderState();
-  cluster.loseDisks(3);
+  await restoreOlderState();
+  await cluster.loseDisks(3);
 
   await recover(cluster, 1);
   await format(cluster, 3, '--no-initial-controllers');
@@ -209,7 +209,7 @@ test('volume snapshots from different times are restored to the most recent one'
   await produce(cluster, 'b');
   restores.push(cluster.snapshot(1));
   await produce(cluster, 'after the snapshots');
-  for (const restore of restores) restore();
+  await Promise.all(restores.map((restore) => restore()));
 
   await recover(cluster, 1, '--restored');
   await cluster.start(1, 2);
@@ -254,7 +254,7 @@ test('after all metadata is lost, stray directories are adopted with their offse
   await cluster.start(1);
   await produce(cluster, 'b');
   const restore = await withOpenTransaction(cluster, () => cluster.snapshot(1));
-  restore();
+  await restore();
   renameSync(join(cluster.logDir(1), '__cluster_metadata-0'), join(cluster.directory, 'lost-metadata'));
   await cluster.start(1);
   const strays = (): string[] =>

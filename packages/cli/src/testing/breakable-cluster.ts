@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import { Kafka } from '@tidelog/client';
 import { combinedNodeSettings, replicationSettings, toProperties, type NodeSettings } from '@tidelog/config';
 import { DiskError, must, silentLogger, type DiskErrorCode, type DiskFile, type World } from '@tidelog/base';
@@ -103,8 +102,7 @@ export class BreakableCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.kafka.cluster.close();
     for (const { process } of this.#nodes) process.kill();
-    // Let the file operations that are in flight complete, because they may still create files.
-    await setImmediate();
+    await Promise.all(this.#nodes.map(({ process }) => process.exited()));
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
   }
 }

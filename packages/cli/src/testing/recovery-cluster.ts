@@ -89,17 +89,18 @@ export class RecoveryCluster implements AsyncDisposable {
   }
 
   /** Kills the nodes and empties their disks. */
-  loseDisks(...ids: readonly number[]): void {
+  async loseDisks(...ids: readonly number[]): Promise<void> {
     this.kill(...ids);
+    await Promise.all(ids.flatMap((id) => this.#nodes.get(id)?.exited() ?? []));
     for (const id of ids) rmSync(this.logDir(id), { recursive: true, force: true, maxRetries: 5 });
   }
 
   /** Copies a node's disk, as a volume snapshot does. Returns a function that kills the node and restores the copy. */
-  snapshot(id: number): () => void {
+  snapshot(id: number): () => Promise<void> {
     const copy = mkdtempSync(join(this.directory, 'snapshot-'));
     copyLiveDirectory(this.logDir(id), copy);
-    return () => {
-      this.loseDisks(id);
+    return async () => {
+      await this.loseDisks(id);
       cpSync(copy, this.logDir(id), { recursive: true });
     };
   }
@@ -114,9 +115,7 @@ export class RecoveryCluster implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.kill(...this.#nodes.keys());
-    // Yield before deleting the directory, because in-flight thread pool operations may still create files in it.
-    await new Promise((done) => void setImmediate(done));
+    await this.loseDisks(...this.#nodes.keys());
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 

@@ -12,6 +12,7 @@ export class VirtualProcess {
   #state: 'running' | 'paused' | 'dead' = 'running';
   #queued: (() => void)[] = [];
   readonly #onKill: (() => void)[] = [];
+  readonly #inFlight = new Set<Promise<unknown>>();
 
   get isDead(): boolean {
     return this.#state === 'dead';
@@ -33,12 +34,22 @@ export class VirtualProcess {
    * Returns a promise whose settlement is dispatched like any other event. It never settles if the process is killed.
    */
   dispatchResult<T>(promise: Promise<T>): Promise<T> {
+    this.#inFlight.add(promise);
+    const settle = (event: () => void): void => {
+      this.#inFlight.delete(promise);
+      this.dispatch(event);
+    };
     return new Promise((resolve, reject) => {
       promise.then(
-        (value) => this.dispatch(() => resolve(value)),
-        (error: unknown) => this.dispatch(() => reject(toError(error))),
+        (value) => settle(() => resolve(value)),
+        (error: unknown) => settle(() => reject(toError(error))),
       );
     });
+  }
+
+  /** Resolves when the operations that are in flight have ended. A kill drops their results but cannot stop them. */
+  async drained(): Promise<void> {
+    await Promise.allSettled(this.#inFlight);
   }
 
   pause(): void {

@@ -49,7 +49,7 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
   for (const value of ['a', 'b']) await before.producer().send('orders', { value });
   const verified = (): Promise<string> => printed(cluster, 'backup', 'verify', '--url', url);
   await expect.poll(verified).toMatch(/orders +1 +2 +1 .*The backup is intact/s);
-  cluster.loseDisks(1);
+  await cluster.loseDisks(1);
 
   const output = await printed(cluster, 'backup', 'restore', '-c', config);
   expect(output).toContain('run "tidelog backup promote"');
@@ -62,7 +62,7 @@ test('a dynamic quorum is restored from a file: bucket, and verify fails once an
     'as generation 2',
   );
   await expect.poll(verified).toContain('generation 2');
-  cluster.loseDisks(1);
+  await cluster.loseDisks(1);
   expect(await printed(cluster, 'backup', 'restore', '-c', config, '--from-generation', '1')).toContain(
     '--from-generation 2',
   );
