@@ -40,6 +40,7 @@ async function clusterWithSlowWrite() {
     await cluster.close();
   });
   isSlow = true;
+  // Allocating the first producer ID commits metadata, which writes in the thread pool.
   cluster.produce('t', [{ value: 'a' }]).catch(() => undefined);
   await started.promise;
   opened.mockClear();

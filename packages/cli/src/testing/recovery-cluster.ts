@@ -71,6 +71,7 @@ export class RecoveryCluster implements AsyncDisposable {
 
   /** Starts the nodes concurrently. Resolves when all are ready, and rejects if one stops with an error. */
   async start(...ids: readonly number[]): Promise<void> {
+    await this.#exited(ids);
     const nodes = ids.map((nodeId) => {
       const texts = toProperties(this.#settingsOf(nodeId));
       const node = new TestNode({ nodeId, texts, clusterId, links: new Links(new Map()), onLog: () => undefined });
@@ -91,7 +92,7 @@ export class RecoveryCluster implements AsyncDisposable {
   /** Kills the nodes and empties their disks. */
   async loseDisks(...ids: readonly number[]): Promise<void> {
     this.kill(...ids);
-    await Promise.all(ids.flatMap((id) => this.#nodes.get(id)?.exited() ?? []));
+    await this.#exited(ids);
     for (const id of ids) rmSync(this.logDir(id), { recursive: true, force: true, maxRetries: 5 });
   }
 
@@ -117,6 +118,10 @@ export class RecoveryCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.loseDisks(...this.#nodes.keys());
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  async #exited(ids: readonly number[]): Promise<void> {
+    await Promise.all(ids.flatMap((id) => this.#nodes.get(id)?.exited() ?? []));
   }
 
   #settingsOf(id: number): NodeSettings {
