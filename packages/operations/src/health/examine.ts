@@ -32,8 +32,8 @@ export const reportReuseMs: number = 500;
 type Query = (address: Address) => Promise<AddressReport>;
 
 /**
- * Queries each address once. The reports are not simultaneous, so it queries again to confirm a wrong advertised
- * listener or a hanging transaction. `query` must not reject.
+ * Queries each address once. The reports are not simultaneous, so it queries again to confirm that an
+ * unreachable node is running, or that a transaction hangs. `query` must not reject.
  */
 export async function examineCluster(addresses: readonly Address[], query: Query): Promise<Examination> {
   const queryAgain = async (): Promise<Examination> => {
@@ -45,11 +45,19 @@ export async function examineCluster(addresses: readonly Address[], query: Query
   return mayHang(examination) ? confirmTransactions(examination, await queryAgain()) : examination;
 }
 
-/** A broker that has just stopped seems to run at another address, if the reports of its peers predate the stop. */
+/**
+ * A node that has just stopped seems to run if the report of a peer predates the stop. Its closed port then looks like
+ * a wrong address, a firewall or a fenced broker.
+ */
 function mayHaveJustStopped(examination: Examination): boolean {
-  const suspects = diagnose(examination).filter(({ cause }) => cause === 'advertised-listener');
-  return examination.brokers.some(
-    ({ id, probe }) => probe.kind !== 'timeout' && suspects.some(({ nodeId }) => nodeId === id),
+  const findings = diagnose(examination);
+  const hasFinding = (id: number, cause: string): boolean =>
+    findings.some((one) => one.nodeId === id && one.cause === cause);
+  const peers = examination.reports.flatMap(({ brokers, voters }) => [...brokers, ...voters]);
+  const closed = [...examination.brokers, ...peers].filter(({ probe }) => probe?.kind === 'connectionRefused');
+  return (
+    closed.some(({ id }) => !hasFinding(id, 'node-down')) ||
+    examination.brokers.some(({ id, probe }) => probe.kind !== 'timeout' && hasFinding(id, 'advertised-listener'))
   );
 }
 

@@ -10,6 +10,19 @@ async function reportOf(kafka: Kafka, nodeId: number): Promise<NodeReport> {
   return JSON.parse(String(healthReport)) as NodeReport;
 }
 
+/** Diagnoses a cluster of three brokers. A peer that has a report in `early` sends it first. */
+async function causesAfterKill(kafka: Kafka, killed: number, early: Map<number, NodeReport>): Promise<string[]> {
+  const brokers = [1, 2, 3].map((id) => ({ id, address: { host: 'broker', port: id }, rack: null, isFenced: false }));
+  const query = async ({ port: id }: { port: number }): Promise<AddressReport> => {
+    if (id === killed) return { probe: { kind: 'connectionRefused' } };
+    const report = early.get(id) ?? (await reportOf(kafka, id));
+    early.delete(id);
+    return { probe: { kind: 'ok' }, clusterId: 'cluster', brokers, report };
+  };
+  const addresses = brokers.filter(({ id }) => id !== killed).map(({ address }) => address);
+  return diagnose(await examineCluster(addresses, query)).map(({ cause }) => cause);
+}
+
 test('a killed broker is down, even if the first reports of its peers predate the kill', async () => {
   await using cluster = await createCluster({ brokers: 3 });
   await using kafka = new Kafka(cluster.bootstrap);
@@ -28,15 +41,7 @@ test('a killed broker is down, even if the first reports of its peers predate th
   }
   cluster.kill(killed);
 
-  const brokers = ids.map((id) => ({ id, address: { host: 'broker', port: id }, rack: null, isFenced: false }));
-  const query = async ({ port: id }: { port: number }): Promise<AddressReport> => {
-    if (id === killed) return { probe: { kind: 'connectionRefused' } };
-    const report = early.get(id) ?? (await reportOf(kafka, id));
-    early.delete(id);
-    return { probe: { kind: 'ok' }, clusterId: 'cluster', brokers, report };
-  };
-  const addresses = peers.map((port) => ({ host: 'broker', port }));
-  const causes = diagnose(await examineCluster(addresses, query)).map(({ cause }) => cause);
+  const causes = await causesAfterKill(kafka, killed, early);
   expect(causes).toContain('node-down');
   expect(causes).not.toContain('advertised-listener');
 });
@@ -48,13 +53,25 @@ test('a broker that is killed after a long series of timeouts does not count as 
   await kafka.cluster.connect();
   const [observer = -1, killed = -1] = cluster.brokers.map(({ id }) => id).filter((id) => id !== cluster.controllerId);
   let seen: NodeReport['brokers'][number] | undefined;
-  const observe = async (): Promise<typeof seen> =>
-    (seen = (await reportOf(kafka, observer)).brokers.find(({ id }) => id === killed));
+  const reports = new Map<number, NodeReport>();
+  const observe = async (): Promise<typeof seen> => {
+    const report = await reportOf(kafka, observer);
+    reports.set(observer, report);
+    seen = report.brokers.find(({ id }) => id === killed);
+    return seen;
+  };
 
   cluster.partition([observer], [killed]);
   await expect.poll(observe, { timeout: 60_000 }).toMatchObject({ probe: { kind: 'timeout' }, outlivedSession: true });
+  const early = new Map(reports);
   cluster.kill(killed);
   cluster.heal();
   await expect.poll(observe, { timeout: 60_000 }).toMatchObject({ probe: { kind: 'connectionRefused' } });
   expect(seen?.outlivedSession).toBe(false);
+
+  // The observer's first report predates the kill, and that of the other peer follows it.
+  const causes = await causesAfterKill(kafka, killed, early);
+  expect(causes).toContain('node-down');
+  expect(causes).not.toContain('network-partition');
+  expect(causes).not.toContain('broker-fenced');
 });
