@@ -29,6 +29,9 @@ export interface AddressReport {
 /** Exceeds the time for which a broker reuses its health report. */
 export const reportReuseMs: number = 500;
 
+/** A stopped node refuses connections. In a container it also loses its name, and a proxy resets the connection. */
+const stoppedKinds = new Set<ProbeResult['kind'] | undefined>(['connectionRefused', 'unknownHost', 'failed']);
+
 type Query = (address: Address) => Promise<AddressReport>;
 
 /**
@@ -54,7 +57,7 @@ function mayHaveJustStopped(examination: Examination): boolean {
   const hasFinding = (id: number, cause: string): boolean =>
     findings.some((one) => one.nodeId === id && one.cause === cause);
   const peers = examination.reports.flatMap(({ brokers, voters }) => [...brokers, ...voters]);
-  const closed = [...examination.brokers, ...peers].filter(({ probe }) => probe?.kind === 'connectionRefused');
+  const closed = [...examination.brokers, ...peers].filter(({ probe }) => stoppedKinds.has(probe?.kind));
   return (
     closed.some(({ id }) => !hasFinding(id, 'node-down')) ||
     examination.brokers.some(({ id, probe }) => probe.kind !== 'timeout' && hasFinding(id, 'advertised-listener'))

@@ -1,6 +1,7 @@
 /** The ambiguous cases of the health model. The CLI's health-model.integration.test.ts covers real clusters. */
 import { failureDomains, runSteps } from '@tidelog/base';
 import { describe, expect, test } from 'vitest';
+import { examineCluster, type AddressReport } from '../examine.ts';
 import { finding, redacted } from './causes.ts';
 import { abridged, diagnose, diagnoseNode } from './diagnosis.ts';
 import type { Examination, ExaminedBroker } from './examination.ts';
@@ -66,6 +67,24 @@ test.each<[ProbeResult, string]>([
   expect(found).toContain('advertised.listeners of broker 3');
   expect(others).toEqual([]);
 });
+
+test.for<ProbeResult>([{ kind: 'connectionRefused' }, { kind: 'unknownHost' }, { kind: 'failed', message: 'reset' }])(
+  'a broker that stops between the reports of two peers is down: %o',
+  async (probe) => {
+    const afterStop = (id: number): NodeReport => {
+      const seen = report(id, {}, { 3: probe });
+      return { ...seen, brokers: seen.brokers.map((one) => ({ ...one, wasReachable: true })) };
+    };
+    const early = [report(1)];
+    const query = ({ host }: { host: string }): Promise<AddressReport> => {
+      if (host === 'kafka-3') return Promise.resolve({ probe });
+      const sent = host === 'kafka-1' ? (early.pop() ?? afterStop(1)) : afterStop(2);
+      return Promise.resolve({ probe: ok, clusterId: 'c', brokers: ids.map((id) => broker(id)), report: sent });
+    };
+    const findings = diagnose(await examineCluster([addressOf(1)], query));
+    expect(findings.map(({ cause, nodeId }) => `${cause} ${nodeId}`)).toEqual(['node-down 3']);
+  },
+);
 
 test('a broker without the controller role that is unreachable but never fenced is running', () => {
   const seen = (outlivedSession: boolean): string | undefined => {
