@@ -49,7 +49,7 @@ export async function examineCluster(addresses: readonly Address[], query: Query
 }
 
 /**
- * A node that has just stopped seems to run if the report of a peer predates the stop. Its closed port then looks like
+ * A node that has just stopped seems to run if the report of a peer predates the stop. Its failed probe then looks like
  * a wrong address, a firewall or a fenced broker.
  */
 function mayHaveJustStopped(examination: Examination): boolean {
@@ -57,9 +57,9 @@ function mayHaveJustStopped(examination: Examination): boolean {
   const hasFinding = (id: number, cause: string): boolean =>
     findings.some((one) => one.nodeId === id && one.cause === cause);
   const peers = examination.reports.flatMap(({ brokers, voters }) => [...brokers, ...voters]);
-  const closed = [...examination.brokers, ...peers].filter(({ probe }) => stoppedKinds.has(probe?.kind));
+  const failing = [...examination.brokers, ...peers].filter(({ probe }) => stoppedKinds.has(probe?.kind));
   return (
-    closed.some(({ id }) => !hasFinding(id, 'node-down')) ||
+    failing.some(({ id }) => !hasFinding(id, 'node-down')) ||
     examination.brokers.some(({ id, probe }) => probe.kind !== 'timeout' && hasFinding(id, 'advertised-listener'))
   );
 }

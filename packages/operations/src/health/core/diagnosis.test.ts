@@ -86,6 +86,25 @@ test.for<ProbeResult>([{ kind: 'connectionRefused' }, { kind: 'unknownHost' }, {
   },
 );
 
+test.for<{ state: string; seen: [ProbeResult, ProbeResult]; rounds: number }>([
+  { state: 'healthy', seen: [ok, ok], rounds: 1 },
+  { state: 'down', seen: [{ kind: 'connectionRefused' }, { kind: 'connectionRefused' }], rounds: 1 },
+  { state: 'unreachable from one peer', seen: [ok, { kind: 'failed', message: 'reset' }], rounds: 2 },
+])('a cluster with a broker that is $state gets $rounds round(s) of queries', async ({ seen, rounds }) => {
+  const queried: number[] = [];
+  const query = ({ host }: { host: string }): Promise<AddressReport> => {
+    const id = Number(host.at(-1));
+    queried.push(id);
+    if (id === 3 && seen[0] !== ok) return Promise.resolve({ probe: seen[0] });
+    const sent = report(id, {}, { 3: seen[id - 1] ?? ok });
+    const peers = sent.brokers.map((one) => ({ ...one, wasReachable: true }));
+    const brokers = ids.map((one) => broker(one));
+    return Promise.resolve({ probe: ok, clusterId: 'c', brokers, report: { ...sent, brokers: peers } });
+  };
+  await examineCluster([addressOf(1)], query);
+  expect(queried).toEqual(Array.from({ length: rounds }, () => ids).flat());
+});
+
 test('a broker without the controller role that is unreachable but never fenced is running', () => {
   const seen = (outlivedSession: boolean): string | undefined => {
     const { brokers, voters } = report(1, {}, { 3: { kind: 'connectionRefused' } });
