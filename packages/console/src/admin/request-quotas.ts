@@ -3,7 +3,8 @@
  * the brokers cannot charge them to the user. A request over a quota gets status 429, and a live stream slows down.
  */
 import { performance } from 'node:perf_hooks';
-import { Readable } from 'node:stream';
+import { pipeline, Readable, Transform } from 'node:stream';
+import { callbackify } from 'node:util';
 import type { Kafka } from '@tidelog/client';
 import { sleep, type World } from '@tidelog/base';
 import type { Remote } from '@tidelog/base/worker';
@@ -86,10 +87,7 @@ export function enforceQuotas(api: FastifyInstance, options: QuotaOptions): void
       broker.notify('chargeQuota', quota, principal, Math.abs(partitions - partitionsBefore));
     }
     if (quota !== 'consumer_byte_rate') return done();
-    if (payload instanceof Readable) {
-      reply.raw.once('close', () => payload.destroy());
-      return done(null, throttled(payload, principal, options));
-    }
+    if (payload instanceof Readable) return done(null, throttled(payload, principal, options));
     broker.notify('chargeQuota', quota, principal, sizeOf(payload));
     return done();
   });
@@ -106,18 +104,25 @@ function sizeOf(payload: unknown): number {
   return typeof payload === 'string' || Buffer.isBuffer(payload) ? Buffer.byteLength(payload) : 0;
 }
 
-/** Charges each chunk of a stream, and pauses the stream while the client is over its quota. */
+/**
+ * Charges each chunk of a stream, and pauses the stream while the client is over its quota. The source is piped at
+ * once, because Fastify destroys a replaced stream that has no reader.
+ */
 function throttled(source: Readable, principal: string, { world, broker }: QuotaOptions): Readable {
-  async function* chunks(): AsyncGenerator {
-    for await (const chunk of source) {
-      broker.notify('chargeQuota', 'consumer_byte_rate', principal, sizeOf(chunk));
-      yield chunk;
-      while (!source.destroyed) {
-        const delayMs = (await broker.call('quotaDelayMs', 'consumer_byte_rate', principal)) ?? 0;
-        if (delayMs === 0) break;
-        await sleep(world, Math.min(delayMs, 1000));
-      }
+  const waitForQuota = callbackify(async (): Promise<void> => {
+    while (!output.destroyed) {
+      const delayMs = (await broker.call('quotaDelayMs', 'consumer_byte_rate', principal)) ?? 0;
+      if (delayMs === 0) return;
+      await sleep(world, Math.min(delayMs, 1000));
     }
-  }
-  return Readable.from(chunks());
+  });
+  const output = new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      broker.notify('chargeQuota', 'consumer_byte_rate', principal, chunk.length);
+      this.push(chunk);
+      waitForQuota(done);
+    },
+  });
+  // An error destroys the output, and Fastify handles it there.
+  return pipeline(source, output, () => undefined);
 }
