@@ -1,4 +1,5 @@
 import { noMetrics, must } from '@tidelog/base';
+import { pause } from '@tidelog/base/testing';
 import { emptyMetadataImage, MetadataDelta } from '@tidelog/metadata';
 import { ClientQuotas } from '@tidelog/security';
 import { createCluster, type TestCluster } from '@tidelog/testing';
@@ -15,10 +16,12 @@ beforeAll(async () => {
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-/** Opens a console with one user quota. The quota's clock is stopped, so that usage never expires. */
+/** Opens a console with one user quota. The quota's clock is stopped, so that usage expires only on request. */
 async function consoleWith(key: string, perSecond: number) {
   const windows = { windows: 11, windowMs: 1000 };
-  const clock = { monotonic: () => 0, wall: () => 0 };
+  let now = 0;
+  const clock = { monotonic: () => now, wall: () => now };
+  const expireUsage = (): void => void (now += 60_000);
   const quotas = new ClientQuotas({ clock, metrics: noMetrics, windows, controllerWindows: windows });
   const delta = new MetadataDelta();
   const entity = [{ entityType: 'user', entityName: 'ANONYMOUS' }];
@@ -31,7 +34,7 @@ async function consoleWith(key: string, perSecond: number) {
     return fetch(`http://127.0.0.1:${admin.port}/api${path}`, body === undefined ? {} : post);
   };
   const status = async (path: string, body?: object): Promise<number> => (await send(path, body)).status;
-  return { quotas, send, status };
+  return { quotas, send, status, expireUsage };
 }
 
 test('producer_byte_rate limits writes but not reads', async () => {
@@ -59,15 +62,27 @@ test('consumer_byte_rate limits reads', async () => {
   expect([await status('/topics/read/records'), await status('/topics/read/records')]).toEqual([200, 429]);
 });
 
-test('a live stream counts toward consumer_byte_rate', async () => {
-  const { quotas, send } = await consoleWith('consumer_byte_rate', 1000);
+test('a live stream counts toward consumer_byte_rate, and pauses until the usage expires', async () => {
+  const { quotas, send, expireUsage } = await consoleWith('consumer_byte_rate', 1000);
   await send('/topics', { name: 'live' });
-  const reader = must((await send('/topics/live/live')).body).getReader();
+  const reader = must((await send('/topics/live/live')).body)
+    .pipeThrough(new TextDecoderStream())
+    .getReader();
+  let text = '';
+  const readUntil = async (expected: string): Promise<'received'> => {
+    while (!text.includes(expected)) text += must((await reader.read()).value);
+    return 'received';
+  };
   await send('/topics/live/records', { value });
-  for (let bytes = 0; bytes < value.length;)
-    bytes += must((await reader.read()).value as Uint8Array | undefined).length;
-  await reader.cancel();
+  await readUntil(value);
   expect(quotas.throttleMs('consumer_byte_rate', client)).toBeGreaterThan(5000);
+
+  await send('/topics/live/records', { value: 'delayed' });
+  const next = readUntil('delayed');
+  expect(await Promise.race([next, pause(1500).then(() => 'paused')])).toBe('paused');
+  expireUsage();
+  expect(await next).toBe('received');
+  await reader.cancel();
 });
 
 test('controller_mutation_rate counts the partitions that are created', async () => {

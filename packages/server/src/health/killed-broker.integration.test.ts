@@ -10,7 +10,7 @@ async function reportOf(kafka: Kafka, nodeId: number): Promise<NodeReport> {
   return JSON.parse(String(healthReport)) as NodeReport;
 }
 
-/** Diagnoses a cluster of three brokers. A peer that has a report in `early` sends it first. */
+/** Diagnoses three brokers, of which only the killed one may be down. A peer sends its report in `early` first. */
 async function causesAfterKill(kafka: Kafka, killed: number, early: Map<number, NodeReport>): Promise<string[]> {
   const brokers = [1, 2, 3].map((id) => ({ id, address: { host: 'broker', port: id }, rack: null, isFenced: false }));
   const query = async ({ port: id }: { port: number }): Promise<AddressReport> => {
@@ -20,7 +20,9 @@ async function causesAfterKill(kafka: Kafka, killed: number, early: Map<number, 
     return { probe: { kind: 'ok' }, clusterId: 'cluster', brokers, report };
   };
   const addresses = brokers.filter(({ id }) => id !== killed).map(({ address }) => address);
-  return diagnose(await examineCluster(addresses, query)).map(({ cause }) => cause);
+  const findings = diagnose(await examineCluster(addresses, query));
+  expect(findings.filter(({ cause }) => cause === 'node-down').map(({ nodeId }) => nodeId)).toEqual([killed]);
+  return findings.map(({ cause }) => cause);
 }
 
 test('a killed broker is down, even if the first reports of its peers predate the kill', async () => {
