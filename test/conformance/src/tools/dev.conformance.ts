@@ -59,6 +59,13 @@ test('a second tidelog dev reports the running cluster, and SIGKILL leaves no br
   expect(second.output()).toContain(`connect to localhost:${port}`);
   running.child.kill('SIGKILL');
   await expect.poll(isFree, pollOptions).toBe(true);
+  // The broker releases its directory after its port. The wrong number of brokers prevents a start.
+  const rejection = async (): Promise<string> => {
+    const next = dev('--brokers', '2');
+    await next.ended;
+    return next.output();
+  };
+  await expect.poll(rejection, pollOptions).not.toContain('already running');
 });
 
 test('tidelog dev rejects data from a different number of brokers and suggests a command', async () => {
