@@ -11,7 +11,8 @@ export interface FailedProbe {
 
 interface Series {
   readonly leaderEpoch: number;
-  readonly kinds: ReadonlySet<FailedProbe['kind']>;
+  /** When each recent kind of failure was last seen. */
+  readonly seenAt: ReadonlyMap<FailedProbe['kind'], Millis>;
   readonly since: Millis;
 }
 
@@ -28,13 +29,14 @@ export class FailingProbes {
   /**
    * Records a failure and returns the time since the latest new kind of failure, which can mean that the broker has
    * just stopped: its port closes, its container loses its name, or a proxy resets the connection. A kind that returns
-   * does not count, because a bad link can alternate between kinds while the broker runs.
+   * within `sessionMs` is not new, because a bad link can alternate between kinds while the broker runs.
    */
-  observe({ brokerId, kind, leaderEpoch }: FailedProbe, now: Millis): Millis {
+  observe({ brokerId, kind, leaderEpoch }: FailedProbe, now: Millis, sessionMs: Millis): Millis {
     const before = this.#previous.get(brokerId);
-    const isUnchanged = before?.leaderEpoch === leaderEpoch && before.kinds.has(kind);
-    const series = isUnchanged ? before : { leaderEpoch, kinds: new Set(before?.kinds).add(kind), since: now };
-    this.#current.set(brokerId, series);
-    return now - series.since;
+    const isUnchanged = before?.leaderEpoch === leaderEpoch && before.seenAt.has(kind);
+    const since = isUnchanged ? before.since : now;
+    const recent = [...(before?.seenAt ?? [])].filter(([, at]) => now - at < sessionMs);
+    this.#current.set(brokerId, { leaderEpoch, seenAt: new Map(recent).set(kind, now), since });
+    return now - since;
   }
 }
