@@ -65,7 +65,7 @@ test('a second tidelog dev reports the running cluster, and SIGKILL leaves no br
     await next.ended;
     return next.output();
   };
-  await expect.poll(rejection, pollOptions).not.toContain('already running');
+  await expect.poll(rejection, pollOptions).toContain('contains a cluster of 1 broker');
 });
 
 test('tidelog dev rejects data from a different number of brokers and suggests a command', async () => {
