@@ -41,6 +41,15 @@ test('the time grows even if the probes are more than a session apart', () => {
   expect(times).toEqual([0, 5000, 10_000]);
 });
 
+test('the time grows while two kinds alternate at the default interval and session', () => {
+  const failing = new FailingProbes();
+  const times = (['timeout', 'failed', 'timeout', 'failed', 'timeout'] as const).map((kind, round) => {
+    failing.nextRound();
+    return failing.observe({ brokerId: 1, kind, leaderEpoch: 1 }, 5000 * round, 9000);
+  });
+  expect(times).toEqual([0, 0, 5000, 10_000, 15_000]);
+});
+
 test('a success forgets the time and the kinds', () => {
   expect(secondsOf(['timeout', 'failed', 'ok', 'timeout', 'timeout', 'failed'])).toEqual([0, 0, 0, 1, 0]);
 });

@@ -28,8 +28,8 @@ export class FailingProbes {
 
   /**
    * Records a failure and returns the time since the latest new kind of failure, which can mean that the broker has
-   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. A kind that returns
-   * within `sessionMs` is not new, because a bad link can alternate between kinds while the broker runs.
+   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. A kind is remembered
+   * for `sessionMs` and one more round, because a bad link can alternate between kinds while the broker runs.
    */
   observe({ brokerId, kind, leaderEpoch }: FailedProbe, now: Millis, sessionMs: Millis): Millis {
     const before = this.#previous.get(brokerId);
