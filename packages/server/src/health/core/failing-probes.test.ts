@@ -1,15 +1,20 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { FailingProbes, type FailedProbe } from './failing-probes.ts';
 
-const sessionMs = 3000;
+interface Epochs {
+  readonly leader?: readonly number[];
+  readonly broker?: readonly (number | 'fenced')[];
+}
 
 /** Probes one broker once per second, and returns the seconds that each failure counts as. */
-function secondsOf(kinds: readonly FailedProbe['kind'][], epochs: readonly number[] = []): number[] {
+function secondsOf(kinds: readonly FailedProbe['kind'][], { leader = [], broker = [] }: Epochs = {}): number[] {
   const failing = new FailingProbes();
   return kinds.flatMap((kind, second) => {
     failing.nextRound();
-    const probe = { brokerId: 1, kind, leaderEpoch: epochs[second] ?? 1 };
-    return kind === 'ok' ? [] : [failing.observe(probe, 1000 * second, sessionMs) / 1000];
+    const epoch = broker[second] ?? 1;
+    const brokerEpoch = epoch === 'fenced' ? undefined : epoch;
+    const probe = { brokerId: 1, kind, leaderEpoch: leader[second] ?? 1, brokerEpoch };
+    return kind === 'ok' ? [] : [failing.observe(probe, 1000 * second) / 1000];
   });
 }
 
@@ -27,27 +32,26 @@ test('the time grows while two kinds of failure alternate', () => {
   expect(secondsOf(['timeout', 'failed', 'timeout', 'failed', 'timeout'])).toEqual([0, 0, 1, 2, 3]);
 });
 
-test.each(['connectionRefused', 'unknownHost', 'failed'] as const)('%s is new again after a session', (kind) => {
-  expect(secondsOf([kind, 'timeout', 'timeout', 'timeout', kind, kind])).toEqual([0, 0, 1, 2, 0, 1]);
+test.each([2, 3, 10, 1000])('the time grows if a second kind of failure returns after %i timeouts', (gap) => {
+  const cycle = [...Array.from({ length: gap }, () => 'timeout' as const), 'failed' as const];
+  expect(secondsOf([...cycle, ...cycle, ...cycle]).at(-1)).toBe(2 * cycle.length);
 });
 
-test('the time grows even if the probes are more than a session apart', () => {
-  const failing = new FailingProbes();
-  const probe = { brokerId: 1, kind: 'timeout', leaderEpoch: 1 } as const;
-  const times = [0, 5000, 10_000].map((now) => {
-    failing.nextRound();
-    return failing.observe(probe, now, sessionMs);
+describe.each(['connectionRefused', 'unknownHost', 'failed'] as const)('%s is new again', (kind) => {
+  const kinds = [kind, 'timeout', 'timeout', 'timeout', kind, kind] as const;
+
+  test.each([
+    ['if it was seen only before the broker was unfenced', ['fenced', 1, 1, 1, 1, 1]],
+    ['after the broker was fenced', [1, 'fenced', 1, 1, 1, 1]],
+    ['after a restart between two probes', [1, 2, 2, 2, 2, 2]],
+  ] as const)('%s', (_, broker) => {
+    expect(secondsOf(kinds, { broker })).toEqual([0, 0, 1, 2, 0, 1]);
   });
-  expect(times).toEqual([0, 5000, 10_000]);
 });
 
-test('the time grows while two kinds alternate at the default interval and session', () => {
-  const failing = new FailingProbes();
-  const times = (['timeout', 'failed', 'timeout', 'failed', 'timeout'] as const).map((kind, round) => {
-    failing.nextRound();
-    return failing.observe({ brokerId: 1, kind, leaderEpoch: 1 }, 5000 * round, 9000);
-  });
-  expect(times).toEqual([0, 0, 5000, 10_000, 15_000]);
+test('the time grows while a broker starts behind a firewall', () => {
+  const broker = ['fenced', 'fenced', 2, 2] as const;
+  expect(secondsOf(['timeout', 'timeout', 'timeout', 'timeout'], { broker })).toEqual([0, 1, 2, 3]);
 });
 
 test('a success forgets the time and the kinds', () => {
@@ -55,13 +59,13 @@ test('a success forgets the time and the kinds', () => {
 });
 
 test('the time restarts with a new controller', () => {
-  expect(secondsOf(['timeout', 'timeout', 'timeout', 'timeout'], [1, 1, 2, 2])).toEqual([0, 1, 0, 1]);
+  expect(secondsOf(['timeout', 'timeout', 'timeout', 'timeout'], { leader: [1, 1, 2, 2] })).toEqual([0, 1, 0, 1]);
 });
 
 test('each broker has its own time', () => {
   const failing = new FailingProbes();
-  failing.observe({ brokerId: 1, kind: 'timeout', leaderEpoch: 1 }, 0, sessionMs);
+  failing.observe({ brokerId: 1, kind: 'timeout', leaderEpoch: 1, brokerEpoch: 1 }, 0);
   failing.nextRound();
-  expect(failing.observe({ brokerId: 2, kind: 'timeout', leaderEpoch: 1 }, 1000, sessionMs)).toBe(0);
-  expect(failing.observe({ brokerId: 1, kind: 'timeout', leaderEpoch: 1 }, 1000, sessionMs)).toBe(1000);
+  expect(failing.observe({ brokerId: 2, kind: 'timeout', leaderEpoch: 1, brokerEpoch: 1 }, 1000)).toBe(0);
+  expect(failing.observe({ brokerId: 1, kind: 'timeout', leaderEpoch: 1, brokerEpoch: 1 }, 1000)).toBe(1000);
 });

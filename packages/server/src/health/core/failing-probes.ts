@@ -7,12 +7,13 @@ export interface FailedProbe {
   readonly kind: ProbeResult['kind'] | undefined;
   /** The epoch of the active controller. A new controller restarts all sessions. */
   readonly leaderEpoch: number;
+  /** The epoch of the broker's registration, or undefined if the broker is fenced. */
+  readonly brokerEpoch: number | undefined;
 }
 
-interface Series {
-  readonly leaderEpoch: number;
-  /** When each recent kind of failure was last seen. */
-  readonly seenAt: ReadonlyMap<FailedProbe['kind'], Millis>;
+interface Series extends FailedProbe {
+  /** The kinds of failure since the broker's current process was unfenced. */
+  readonly kinds: ReadonlySet<FailedProbe['kind']>;
   readonly since: Millis;
 }
 
@@ -28,15 +29,17 @@ export class FailingProbes {
 
   /**
    * Records a failure and returns the time since the latest new kind of failure, which can mean that the broker has
-   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. A kind is remembered
-   * for `sessionMs` and one more round, because a bad link can alternate between kinds while the broker runs.
+   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. A kind is not new if
+   * the same unfenced process has shown it before, because a bad link can alternate between kinds while the broker runs.
    */
-  observe({ brokerId, kind, leaderEpoch }: FailedProbe, now: Millis, sessionMs: Millis): Millis {
+  observe(probe: FailedProbe, now: Millis): Millis {
+    const { brokerId, kind, leaderEpoch, brokerEpoch } = probe;
     const before = this.#previous.get(brokerId);
-    const isUnchanged = before?.leaderEpoch === leaderEpoch && before.seenAt.has(kind);
+    const kinds = new Set(before?.brokerEpoch === brokerEpoch ? before?.kinds : []);
+    const isUnchanged = before?.leaderEpoch === leaderEpoch && (before.kind === kind || kinds.has(kind));
     const since = isUnchanged ? before.since : now;
-    const recent = [...(before?.seenAt ?? [])].filter(([, at]) => now - at < sessionMs);
-    this.#current.set(brokerId, { leaderEpoch, seenAt: new Map(recent).set(kind, now), since });
+    if (brokerEpoch !== undefined) kinds.add(kind);
+    this.#current.set(brokerId, { ...probe, kinds, since });
     return now - since;
   }
 }
