@@ -42,16 +42,23 @@ describe.each(['connectionRefused', 'unknownHost', 'failed'] as const)('%s is ne
 
   test.each([
     ['if it was seen only before the broker was unfenced', ['fenced', 1, 1, 1, 1, 1]],
-    ['after the broker was fenced', [1, 'fenced', 1, 1, 1, 1]],
     ['after a restart between two probes', [1, 2, 2, 2, 2, 2]],
   ] as const)('%s', (_, broker) => {
     expect(secondsOf(kinds, { broker })).toEqual([0, 0, 1, 2, 0, 1]);
   });
+
+  test('after the broker was fenced', () => {
+    expect(secondsOf(kinds, { broker: [1, 'fenced', 1, 1, 1, 1] })).toEqual([0, 0, 0, 1, 0, 1]);
+  });
 });
 
-test('the time grows while a broker starts behind a firewall', () => {
-  const broker = ['fenced', 'fenced', 2, 2] as const;
-  expect(secondsOf(['timeout', 'timeout', 'timeout', 'timeout'], { broker })).toEqual([0, 1, 2, 3]);
+test.each(['connectionRefused', 'timeout'] as const)('%s restarts the time in each round of a crash loop', (kind) => {
+  const broker = ['fenced', 'fenced', 2, 2, 3, 3] as const;
+  expect(secondsOf([kind, kind, kind, kind, kind, kind], { broker })).toEqual([0, 1, 0, 1, 0, 1]);
+});
+
+test('a new controller forgets the kinds', () => {
+  expect(secondsOf(['failed', 'timeout', 'timeout', 'failed'], { leader: [1, 2, 2, 2] })).toEqual([0, 0, 1, 0]);
 });
 
 test('a success forgets the time and the kinds', () => {

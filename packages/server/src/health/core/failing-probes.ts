@@ -11,8 +11,8 @@ export interface FailedProbe {
   readonly brokerEpoch: number | undefined;
 }
 
-interface Series extends FailedProbe {
-  /** The kinds of failure since the broker's current process was unfenced. */
+interface Series extends Pick<FailedProbe, 'leaderEpoch' | 'brokerEpoch'> {
+  /** The kinds of failure that were seen with these epochs. */
   readonly kinds: ReadonlySet<FailedProbe['kind']>;
   readonly since: Millis;
 }
@@ -29,17 +29,14 @@ export class FailingProbes {
 
   /**
    * Records a failure and returns the time since the latest new kind of failure, which can mean that the broker has
-   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. A kind is not new if
-   * the same unfenced process has shown it before, because a bad link can alternate between kinds while the broker runs.
+   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. Each kind counts once
+   * per session of the broker, because a bad link can alternate between kinds while the broker runs.
    */
-  observe(probe: FailedProbe, now: Millis): Millis {
-    const { brokerId, kind, leaderEpoch, brokerEpoch } = probe;
-    const before = this.#previous.get(brokerId);
-    const kinds = new Set(before?.brokerEpoch === brokerEpoch ? before?.kinds : []);
-    const isUnchanged = before?.leaderEpoch === leaderEpoch && (before.kind === kind || kinds.has(kind));
-    const since = isUnchanged ? before.since : now;
-    if (brokerEpoch !== undefined) kinds.add(kind);
-    this.#current.set(brokerId, { ...probe, kinds, since });
+  observe({ brokerId, kind, leaderEpoch, brokerEpoch }: FailedProbe, now: Millis): Millis {
+    const last = this.#previous.get(brokerId);
+    const before = last?.leaderEpoch === leaderEpoch && last.brokerEpoch === brokerEpoch ? last : undefined;
+    const since = before?.kinds.has(kind) === true ? before.since : now;
+    this.#current.set(brokerId, { leaderEpoch, brokerEpoch, kinds: new Set(before?.kinds).add(kind), since });
     return now - since;
   }
 }
