@@ -29,8 +29,8 @@ export class FailingProbes {
 
   /**
    * Records a failure and returns the time since the latest new kind of failure, which can mean that the broker has
-   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. Each kind counts once
-   * per session of the broker, because a bad link can alternate between kinds while the broker runs.
+   * just stopped: its port closes, its container loses its name, or a proxy resets the connection. Each kind counts
+   * once per session of the broker, because a bad link can alternate between kinds while the broker runs.
    */
   observe({ brokerId, kind, leaderEpoch, brokerEpoch }: FailedProbe, now: Millis): Millis {
     const last = this.#previous.get(brokerId);
